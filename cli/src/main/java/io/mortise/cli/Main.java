@@ -40,6 +40,7 @@ public final class Main {
         COMMANDS.put("user", UserCommands.class);
         COMMANDS.put("acl", AclCommands.class);
         COMMANDS.put("connector", ConnectorCommands.class);
+        COMMANDS.put("train", TrainCommand.class);
     }
 
     private Main() {}

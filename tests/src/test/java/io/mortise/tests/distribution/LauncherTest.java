@@ -194,7 +194,7 @@ final class LauncherTest {
     }
 
     private void program(String name) throws IOException {
-        program(name, name + ".jar");
+        program(name, "mortise-" + name + ".jar");
     }
 
     /** A jar with io.mortise.NAME.Main, which prints its arguments and the flags of its JVM. */

@@ -101,6 +101,10 @@ public final class Main {
                 there
                         ? conf.file() + " can be followed"
                         : "there is no " + conf.file() + ": the defaults hold");
+        conf.variables().forEach(name -> System.out.println(name + " can be followed"));
+        if (conf.administrator() != null) {
+            System.out.println("the first administrator can be added");
+        }
         if (users != null) {
             System.out.println(conf.path().resolve("users.yaml") + " can be read");
         }
@@ -140,7 +144,8 @@ public final class Main {
     }
 
     private static ConfigDirectory conf(Map<String, Path> directories) {
-        return new ConfigDirectory(directories.getOrDefault("--conf", Path.of("conf")));
+        return new ConfigDirectory(
+                directories.getOrDefault("--conf", Path.of("conf")), System.getenv());
     }
 
     private static EmbeddedBroker.Builder builder(Map<String, Path> directories)
@@ -170,6 +175,11 @@ public final class Main {
                         file,
                         Files.exists(file) ? "" : " (not there, the defaults hold)",
                         data(directories).toAbsolutePath().normalize());
+        List<String> variables = conf(directories).variables();
+        if (!variables.isEmpty()) {
+            LoggerFactory.getLogger(Main.class)
+                    .info("Settings from the environment: {}", String.join(", ", variables));
+        }
         builder.usualPorts();
         UsersFile users = conf(directories).users();
         if (users != null) {

@@ -254,7 +254,7 @@ final class BrokerLifecycle implements AutoCloseable {
                 new PluginHost(
                         store,
                         scheduler,
-                        id -> config.read().plugin(id).settings(),
+                        id -> config.read().plugin(id),
                         listeners::hold,
                         LifecycleLimits.DEFAULT);
         if (options.bundles() == null) {

@@ -244,7 +244,7 @@ final class Restore {
                 new PluginHost(
                         store,
                         scheduler,
-                        id -> options.config().plugin(id).settings(),
+                        options.config()::plugin,
                         _ -> () -> {},
                         LifecycleLimits.DEFAULT.withoutDrain());
         if (bundles == null) {

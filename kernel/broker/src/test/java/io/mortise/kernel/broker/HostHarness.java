@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.config.PluginSection;
 import io.mortise.kernel.listener.ListenerSettings;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.LocalMetadataLog;
@@ -105,7 +106,7 @@ final class HostHarness implements AutoCloseable {
                 new PluginHost(
                         store,
                         scheduler,
-                        id -> pluginSettings.getOrDefault(id, Map.of()),
+                        id -> new PluginSection(pluginSettings.getOrDefault(id, Map.of()), id),
                         listeners::hold,
                         limits);
         var environment =

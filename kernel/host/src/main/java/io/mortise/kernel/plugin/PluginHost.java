@@ -3,6 +3,7 @@
 package io.mortise.kernel.plugin;
 
 import io.mortise.kernel.config.NearestName;
+import io.mortise.kernel.config.PluginSection;
 import io.mortise.kernel.metadata.PluginEntry.Wanted;
 import io.mortise.kernel.plugin.BundleStore.Kept;
 import io.mortise.kernel.plugin.PluginDescriptor.Upgrade;
@@ -37,7 +38,7 @@ public final class PluginHost implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PluginHost.class);
 
     private final Scheduler scheduler;
-    private final Function<String, Map<String, String>> settings;
+    private final Function<String, PluginSection> settings;
     private final Function<String, Registration> hold;
     private final LifecycleLimits limits;
     private final BundleStore store;
@@ -57,7 +58,7 @@ public final class PluginHost implements AutoCloseable {
     public PluginHost(
             BundleStore store,
             Scheduler scheduler,
-            Function<String, Map<String, String>> settings,
+            Function<String, PluginSection> settings,
             Function<String, Registration> hold,
             LifecycleLimits limits) {
         this.store = store;
@@ -96,7 +97,8 @@ public final class PluginHost implements AutoCloseable {
 
     private PluginSlot slot(PluginUnit unit) {
         PluginDescriptor descriptor = unit.descriptor();
-        boolean unused = descriptor.optional() && settings.apply(descriptor.id()).isEmpty();
+        boolean unused =
+                descriptor.optional() && settings.apply(descriptor.id()).settings().isEmpty();
         boolean stopped = unused || store.wanted(descriptor.id()) == Wanted.STOPPED;
         PluginSlot slot =
                 new PluginSlot(this, unit, stopped ? PluginState.STOPPED : PluginState.INSTALLED);

@@ -3,6 +3,7 @@
 package io.mortise.kernel.plugin;
 
 import io.mortise.kernel.config.NearestName;
+import io.mortise.kernel.config.PluginSection;
 import io.mortise.kernel.config.Quantity;
 import io.mortise.kernel.plugin.PluginDescriptor.Setting;
 import io.mortise.spi.Reason;
@@ -11,14 +12,14 @@ import io.mortise.spi.plugin.PluginConfig;
 
 import java.util.HashMap;
 import java.util.Locale;
-import java.util.Map;
 
 /** Settings from mortise.yaml against the schema in the descriptor. */
 final class SettingsCheck {
     private SettingsCheck() {}
 
     /** Checked settings with defaults filled in, or a refusal that names the line to change. */
-    static PluginConfig check(PluginDescriptor descriptor, Map<String, String> given) {
+    static PluginConfig check(PluginDescriptor descriptor, PluginSection section) {
+        PluginSection given = section.spelt(descriptor.config().keySet());
         var values = new HashMap<String, String>();
         descriptor
                 .config()
@@ -28,13 +29,15 @@ final class SettingsCheck {
                                 values.put(key, setting.defaultValue());
                             }
                         });
-        given.forEach((key, value) -> values.put(key, checked(descriptor, key, value)));
+        given.settings().keySet().forEach(key -> values.put(key, checked(descriptor, key, given)));
         return new PluginConfig(values);
     }
 
-    private static String checked(PluginDescriptor descriptor, String key, String given) {
+    private static String checked(PluginDescriptor descriptor, String key, PluginSection section) {
+        String given = section.settings().get(key);
+        String origin = section.variables().getOrDefault(key, "mortise.yaml");
         Setting setting = descriptor.config().get(key);
-        String line = "plugins." + descriptor.id() + "." + key;
+        String line = origin + ": plugins." + descriptor.id() + "." + key;
         if (setting == null) {
             throw refusal(line + " is no setting of " + descriptor.title() + hint(descriptor, key));
         }
@@ -66,6 +69,6 @@ final class SettingsCheck {
     }
 
     private static RefusedException refusal(String message) {
-        return new RefusedException(Reason.INVALID_CONFIG, "mortise.yaml: " + message);
+        return new RefusedException(Reason.INVALID_CONFIG, message);
     }
 }

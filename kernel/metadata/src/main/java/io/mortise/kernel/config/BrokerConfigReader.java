@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Reads mortise.yaml. */
@@ -33,7 +34,18 @@ public final class BrokerConfigReader {
      * @param text YAML; empty for the defaults
      */
     public static BrokerConfig read(String file, String text) throws ConfigException {
-        return new BrokerConfigReader(file).read(new Section(file, "", Yaml.parse(file, text)));
+        return read(file, Yaml.parse(file, text));
+    }
+
+    static BrokerConfig read(String file, Yaml.Mapping root) throws ConfigException {
+        return new BrokerConfigReader(file).read(new Section(file, "", root));
+    }
+
+    /** The keys at the top of the file: those that a reading asks for. */
+    static Set<String> topLevel() throws ConfigException {
+        var empty = new Section("", "", new Yaml.Mapping(1, Map.of(), Map.of()));
+        new BrokerConfigReader("").read(empty);
+        return empty.known();
     }
 
     private BrokerConfig read(Section root) throws ConfigException {
@@ -89,7 +101,7 @@ public final class BrokerConfigReader {
     private Map<String, ListenerConfig> listeners(Section section) throws ConfigException {
         Map<String, ListenerConfig> listeners = new LinkedHashMap<>();
         for (String name : section.keys()) {
-            String declared = file + " line " + section.line(name);
+            String declared = section.where(name);
             listeners.put(name, listener(name, declared, section.section(name)));
         }
         return listeners;
@@ -143,7 +155,7 @@ public final class BrokerConfigReader {
 
     /** Each by itself first, so that the fault has the line of the one that is wrong. */
     private static Map<String, String> configs(Section defaults) throws ConfigException {
-        Map<String, String> configs = defaults.flattened();
+        Map<String, String> configs = new TreeMap<>(defaults.flattened().settings());
         configs.remove("partitions");
         configs.replaceAll(Quantity::plain);
         for (Map.Entry<String, String> config : configs.entrySet()) {
@@ -160,9 +172,7 @@ public final class BrokerConfigReader {
     private Map<String, PluginSection> plugins(Section section) throws ConfigException {
         Map<String, PluginSection> plugins = new LinkedHashMap<>();
         for (String id : section.keys()) {
-            Section plugin = section.section(id);
-            plugins.put(
-                    id, new PluginSection(plugin.flattened(), file + " line " + section.line(id)));
+            plugins.put(id, section.section(id).flattened());
         }
         return plugins;
     }
@@ -224,8 +234,8 @@ public final class BrokerConfigReader {
     }
 
     private String where(Section section, String key, String path) {
-        return section.keys().contains(key)
-                ? file + " line " + section.line(key) + ": " + path
+        return section.has(key)
+                ? section.where(key) + ": " + path
                 : file + ": " + path + " (not set)";
     }
 }

@@ -12,20 +12,56 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 
-/** The directory of the configuration: mortise.yaml, and users.yaml beside it. Either may lack. */
-public record ConfigDirectory(Path path) {
+/**
+ * The directory of the configuration: mortise.yaml, and users.yaml beside it. Either may lack.
+ *
+ * @param environment variables of the process; those that are settings win over mortise.yaml
+ */
+public record ConfigDirectory(Path path, Map<String, String> environment) {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
+
+    public ConfigDirectory {
+        environment = Map.copyOf(environment);
+    }
+
+    /** The files alone. */
+    public ConfigDirectory(Path path) {
+        this(path, Map.of());
+    }
 
     /** Where mortise.yaml is, or would be. */
     public Path file() {
         return path.resolve("mortise.yaml");
     }
 
-    /** Reads mortise.yaml; the defaults if there is none. */
+    /** Reads mortise.yaml and the environment; the defaults where neither says anything. */
     public BrokerConfig config() throws ConfigException {
         String text = text(file());
-        return BrokerConfigReader.read(file().toString(), text == null ? "" : text);
+        Yaml.Mapping written = Yaml.parse(file().toString(), text == null ? "" : text);
+        return BrokerConfigReader.read(file().toString(), settings().over(written));
+    }
+
+    /** Names of the environment variables that are settings. */
+    public List<String> variables() throws ConfigException {
+        return settings().names();
+    }
+
+    private Environment settings() throws ConfigException {
+        return new Environment(environment, BrokerConfigReader.topLevel());
+    }
+
+    /** The administrator that the environment asks for, or null. */
+    public @Nullable FirstAdministrator administrator() throws ConfigException {
+        return FirstAdministrator.of(environment);
+    }
+
+    /** Without the environment, which holds secrets. */
+    @Override
+    public String toString() {
+        return "ConfigDirectory[" + path + "]";
     }
 
     /** Reads users.yaml; null if there is none. */

@@ -19,21 +19,36 @@ final class Section {
     private final String file;
     private final String path;
     private final Yaml.Mapping node;
+    private final String where;
     private final Set<String> known = new LinkedHashSet<>();
 
     Section(String file, String path, Yaml.Mapping node) {
+        this(file, path, node, file + " line " + node.line());
+    }
+
+    private Section(String file, String path, Yaml.Mapping node, String where) {
+        this.where = where;
         this.file = file;
         this.path = path;
         this.node = node;
     }
 
-    int line() {
-        return node.line();
+    /**
+     * For messages: the variable that set a key, or its file and line; those of the section if the
+     * key is not there.
+     */
+    String where(String key) {
+        String variable = node.variables().get(spelt(key));
+        if (variable != null) {
+            return variable;
+        }
+        Integer line = node.lines().get(key);
+        return line == null ? where : file + " line " + line;
     }
 
-    /** Line of a key, or of the section if the key is not there. */
-    int line(String key) {
-        return node.lines().getOrDefault(key, node.line());
+    /** The keys that were asked for so far. */
+    Set<String> known() {
+        return Set.copyOf(known);
     }
 
     /** The keys present. */
@@ -45,10 +60,11 @@ final class Section {
     Section section(String key) throws ConfigException {
         Yaml value = value(key);
         if (value instanceof Yaml.Mapping mapping) {
-            return new Section(file, path(key), mapping);
+            return new Section(file, path(key), mapping, where(key));
         }
         if (value == null || "".equals(value.text())) {
-            return new Section(file, path(key), new Yaml.Mapping(line(key), Map.of(), Map.of()));
+            return new Section(
+                    file, path(key), new Yaml.Mapping(1, Map.of(), Map.of()), where(key));
         }
         throw fault(key, "expected a section with settings below it");
     }
@@ -178,45 +194,52 @@ final class Section {
 
     /**
      * Everything below as text: nested keys joined by dots, lists by commas, keys without a value
-     * left out. Asks for every key.
+     * left out. The words of a variable's name are joined by dots too. Asks for every key.
      */
-    Map<String, String> flattened() throws ConfigException {
+    PluginSection flattened() throws ConfigException {
         Map<String, String> flat = new LinkedHashMap<>();
+        Map<String, String> overriding = new LinkedHashMap<>();
+        Map<String, String> variables = new LinkedHashMap<>();
         known.addAll(node.entries().keySet());
-        flatten("", node, flat);
-        return flat;
+        for (Leaf leaf : leaves("", node)) {
+            if (leaf.variable() != null) {
+                String key = leaf.key().replace('-', '.');
+                overriding.put(key, leaf.text());
+                variables.put(key, leaf.variable());
+            } else if (flat.put(leaf.key(), leaf.text()) != null) {
+                throw new ConfigException(
+                        file
+                                + " line "
+                                + leaf.line()
+                                + ": '"
+                                + path(leaf.key())
+                                + "' stands above already, in another form");
+            }
+        }
+        flat.keySet().removeIf(key -> Environment.spelling(key, overriding.keySet()) != null);
+        flat.putAll(overriding);
+        return new PluginSection(flat, variables, where);
     }
 
-    private void flatten(String prefix, Yaml below, Map<String, String> flat)
-            throws ConfigException {
-        switch (below) {
-            case Yaml.Absent absent -> {}
-            case Yaml.Scalar scalar -> put(prefix, scalar, scalar.text(), flat);
-            case Yaml.Sequence sequence -> {
-                List<String> items = new ArrayList<>();
-                sequence.items().forEach(item -> items.add(String.valueOf(item.text())));
-                put(prefix, sequence, String.join(",", items), flat);
-            }
-            case Yaml.Mapping mapping -> {
-                for (Map.Entry<String, Yaml> entry : mapping.entries().entrySet()) {
-                    String key = entry.getKey();
-                    flatten(prefix.isEmpty() ? key : prefix + "." + key, entry.getValue(), flat);
+    private record Leaf(String key, String text, int line, @Nullable String variable) {}
+
+    private static List<Leaf> leaves(String prefix, Yaml.Mapping section) {
+        List<Leaf> leaves = new ArrayList<>();
+        for (Map.Entry<String, Yaml> entry : section.entries().entrySet()) {
+            String key = prefix + entry.getKey();
+            String variable = section.variables().get(entry.getKey());
+            switch (entry.getValue()) {
+                case Yaml.Absent absent -> {}
+                case Yaml.Scalar one -> leaves.add(new Leaf(key, one.text(), one.line(), variable));
+                case Yaml.Sequence list -> {
+                    List<String> items = new ArrayList<>();
+                    list.items().forEach(item -> items.add(String.valueOf(item.text())));
+                    leaves.add(new Leaf(key, String.join(",", items), list.line(), variable));
                 }
+                case Yaml.Mapping below -> leaves.addAll(leaves(key + ".", below));
             }
         }
-    }
-
-    private void put(String key, Yaml at, String value, Map<String, String> flat)
-            throws ConfigException {
-        if (flat.put(key, value) != null) {
-            throw new ConfigException(
-                    file
-                            + " line "
-                            + at.line()
-                            + ": '"
-                            + path(key)
-                            + "' stands above already, in another form");
-        }
+        return leaves;
     }
 
     /** Refuses other keys than these, before a missing one is. */
@@ -230,31 +253,31 @@ final class Section {
      */
     void done() throws ConfigException {
         for (String key : node.entries().keySet()) {
-            if (!known.contains(key)) {
+            if (known.stream().noneMatch(name -> spelt(name).equals(key))) {
                 String nearest = NearestName.of(key, known);
                 String hint =
                         nearest == null
                                 ? "; known here: " + String.join(", ", known)
                                 : "; did you mean '" + nearest + "'?";
                 throw new ConfigException(
-                        file
-                                + " line "
-                                + line(key)
-                                + ": unknown setting '"
-                                + path(key)
-                                + "'"
-                                + hint);
+                        where(key) + ": unknown setting '" + path(key) + "'" + hint);
             }
         }
     }
 
     ConfigException fault(String key, String what) {
-        return new ConfigException(file + " line " + line(key) + ": " + path(key) + ": " + what);
+        return new ConfigException(where(key) + ": " + path(key) + ": " + what);
     }
 
     private @Nullable Yaml value(String key) {
         known.add(key);
-        return node.entries().get(key);
+        return node.entries().get(spelt(key));
+    }
+
+    /** The key as a variable has spelt it; itself if none has set it. */
+    private String spelt(String key) {
+        String set = Environment.spelling(key, node.variables().keySet());
+        return set == null ? key : set;
     }
 
     private String path(String key) {

@@ -29,9 +29,38 @@ sealed interface Yaml {
     /** A list. */
     record Sequence(int line, List<Yaml> items) implements Yaml {}
 
-    /** A section; lines are those of the keys. */
-    record Mapping(int line, Map<String, Yaml> entries, Map<String, Integer> lines)
-            implements Yaml {}
+    /**
+     * A section.
+     *
+     * @param lines those of the keys
+     * @param variables the environment variable that set a key, for those that one has set
+     */
+    record Mapping(
+            int line,
+            Map<String, Yaml> entries,
+            Map<String, Integer> lines,
+            Map<String, String> variables)
+            implements Yaml {
+        Mapping(int line, Map<String, Yaml> entries, Map<String, Integer> lines) {
+            this(line, entries, lines, Map.of());
+        }
+    }
+
+    /** The value of an environment variable, which is not blank. */
+    static Yaml parseValue(String variable, String text) throws ConfigException {
+        try (YAMLParser parser = new YAMLFactory().createParser(text)) {
+            parser.nextToken();
+            Yaml value = node(variable, parser);
+            if (parser.nextToken() != null) {
+                throw new ConfigException(variable + ": holds more than one value");
+            }
+            return value;
+        } catch (JsonProcessingException e) {
+            throw malformed(variable, e);
+        } catch (IOException e) {
+            throw new ConfigException(variable + ": " + e.getMessage());
+        }
+    }
 
     /** The whole text, which is one document; an empty one is an empty section. */
     static Mapping parse(String file, String text) throws ConfigException {

@@ -1,0 +1,57 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.config;
+
+import io.mortise.kernel.runtime.WholeFile;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * The administrator that the environment asks for, so that a container can listen beyond loopback
+ * from its first start on.
+ *
+ * @param password null: one is generated, and only for a broker that has no user
+ */
+public record FirstAdministrator(String name, @Nullable String password) {
+    private static final String USER = "MORTISE_ADMIN_USER";
+    private static final String PASSWORD = "MORTISE_ADMIN_PASSWORD";
+    private static final String PASSWORD_FILE = "MORTISE_ADMIN_PASSWORD_FILE";
+
+    /** Null if none of the variables is set; an empty one counts as not set. */
+    static @Nullable FirstAdministrator of(Map<String, String> environment) throws ConfigException {
+        String name = environment.getOrDefault(USER, "").strip();
+        String password = environment.getOrDefault(PASSWORD, "");
+        String file = environment.getOrDefault(PASSWORD_FILE, "");
+        if (!password.isEmpty() && !file.isEmpty()) {
+            throw new ConfigException(
+                    PASSWORD + " and " + PASSWORD_FILE + " are both set: keep one of them");
+        }
+        // A secret that was made with echo ends with a line break, which nobody means.
+        password = (file.isEmpty() ? password : read(file)).replaceFirst("[\r\n]+\\z", "");
+        if (password.isEmpty() && !file.isEmpty()) {
+            throw new ConfigException(PASSWORD_FILE + ": " + file + " is empty");
+        }
+        if (name.isEmpty() && password.isEmpty()) {
+            return null;
+        }
+        return new FirstAdministrator(
+                name.isEmpty() ? "admin" : name, password.isEmpty() ? null : password);
+    }
+
+    private static String read(String file) throws ConfigException {
+        try {
+            return ConfigDirectory.decoded(file, WholeFile.read(Path.of(file)));
+        } catch (IOException unreadable) {
+            throw new ConfigException(PASSWORD_FILE + ": " + unreadable.getMessage());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "FirstAdministrator[" + name + "]";
+    }
+}

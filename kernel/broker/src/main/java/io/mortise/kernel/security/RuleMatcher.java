@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
+import io.mortise.kernel.config.HostRange;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.AccessRule.Effect;
 import io.mortise.spi.security.AccessRule.PatternType;

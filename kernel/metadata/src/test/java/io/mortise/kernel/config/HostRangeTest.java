@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.kernel.security;
+package io.mortise.kernel.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.kernel.security;
+package io.mortise.kernel.config;
 
 import org.jspecify.annotations.Nullable;
 
@@ -8,18 +8,18 @@ import java.net.InetAddress;
 import java.util.Arrays;
 
 /**
- * The peers that a rule's host names: one address, or all of a network, written {@code
+ * The peers that a rule or a listener names: one address, or all of a network, written {@code
  * ADDRESS/BITS}. Addresses of IPv4 are the same when they are written as IPv6 has them ({@code
  * ::ffff:10.0.0.1}). Immutable.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record HostRange(byte[] network, int bits) {
+public record HostRange(byte[] network, int bits) {
     private static final int MAPPED_BITS = 96;
 
     /**
      * @return null if it is neither an address nor a network
      */
-    static @Nullable HostRange parse(String text) {
+    public static @Nullable HostRange parse(String text) {
         int slash = text.indexOf('/');
         byte[] address = address(slash < 0 ? text : text.substring(0, slash));
         if (address == null) {
@@ -56,7 +56,7 @@ record HostRange(byte[] network, int bits) {
     /**
      * @param host a peer's address as text
      */
-    boolean contains(String host) {
+    public boolean contains(String host) {
         byte[] address = address(host);
         if (address == null || address.length != network.length) {
             return false;

@@ -10,16 +10,17 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.Map;
 
 /** An accepted connection. On its event loop. */
 @ProviderType
 public interface Connection {
     Channel channel();
 
-    /** The peer, as the kernel knows it. */
+    /** The client: the peer of the socket, or whom a trusted proxy named in its PROXY header. */
     InetSocketAddress remote();
 
-    /** The listener's name. */
+    /** The name of the listener that it came by: that of the spec, or one more of that protocol. */
     String listener();
 
     /** Whether the bytes came over TLS. */
@@ -48,4 +49,19 @@ public interface Connection {
      * first-frame time-out ends and read buffers may grow.
      */
     void established();
+
+    /**
+     * For a plugin that speaks HTTP: offers the kernel a GET that asks for a WebSocket. If the
+     * listener has MQTT over WebSocket at that path, the kernel removes the plugin's handlers,
+     * answers, and moves the connection to the plugin of MQTT or closes it. Call it when all
+     * earlier requests are answered.
+     *
+     * @param target path and query, as in the request line
+     * @param headers borrowed
+     * @return true: the connection is not the plugin's any more, which must neither use nor close
+     *     it; false: nothing has happened
+     */
+    default boolean upgradeToWebSocket(String target, Iterable<Map.Entry<String, String>> headers) {
+        return false; // of a listener without WebSocket
+    }
 }

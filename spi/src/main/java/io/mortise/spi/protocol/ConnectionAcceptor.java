@@ -10,8 +10,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface ConnectionAcceptor {
     /**
      * Fills the pipeline of an accepted channel, on its event loop (one of the plugin's own group).
-     * The kernel's handlers (TLS, bounds, watchdog) stand before. Reading begins when this returns.
-     * An exception closes the channel.
+     * The kernel's handlers (TLS, WebSocket, bounds) stand before. Reading begins when this
+     * returns. An exception closes the channel.
      */
     void accept(Connection connection);
 }

@@ -31,8 +31,8 @@ public interface ProtocolContext extends PluginContext {
     AccessControl accessControl();
 
     /**
-     * Opens the listener of that name on the addresses that mortise.yaml gives it. Returns when it
-     * accepts connections.
+     * Opens the listener of that name on the addresses that mortise.yaml gives it, and every
+     * listener there that names it as its {@code protocol}. Returns when they accept connections.
      *
      * @throws io.mortise.spi.RefusedException address in use or refused by the security rules; the
      *     message says which line to change

@@ -223,9 +223,8 @@ final class BrokerLifecycle implements AutoCloseable {
     }
 
     private Listeners openListeners() {
-        var tls = new TlsFiles();
         return new Listeners(
-                name -> options.listener(config.read(), name, tls),
+                protocol -> new ConfiguredListeners(options, config.read()).of(protocol),
                 (name, address) -> judge(config.read(), name),
                 clock,
                 scheduler,

@@ -4,11 +4,9 @@ package io.mortise.kernel.broker;
 
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ConfigDirectory;
-import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.config.LogsConfig;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.connector.settings.SecretReferences;
-import io.mortise.kernel.listener.ListenerSettings;
 import io.mortise.kernel.partition.PartitionOptions;
 import io.mortise.kernel.plugin.BundleTrust;
 import io.mortise.kernel.plugin.OfferedBundles;
@@ -110,35 +108,5 @@ record BrokerOptions(
                 new TrustedKeys(new DiskFileLayer(root), below, keys.toString()),
                 new OfferedBundles(bundles == null ? null : bundles.resolveSibling("connectors")),
                 config.requireSignedPlugins());
-    }
-
-    /** The listener as {@code configured}, with its TLS files read. */
-    ListenerSettings listener(BrokerConfig configured, String name, TlsFiles files) {
-        ListenerConfig listener = configured.listener(name);
-        int port = listener.port() == 0 ? (ephemeral ? 0 : -1) : listener.port();
-        Advertised advertised = Advertised.parse(listener.advertised());
-        return new ListenerSettings(
-                listener.bind(),
-                ports.getOrDefault(name, port),
-                listener.tls() == null ? null : files.read(home, name, listener.tls()),
-                listener.maxConnections(),
-                advertised.host(),
-                advertised.port());
-    }
-
-    /** What clients are told: {@code host}, {@code host:port} or {@code [v6]:port}. */
-    private record Advertised(@Nullable String host, int port) {
-        static Advertised parse(@Nullable String text) {
-            if (text == null) {
-                return new Advertised(null, 0);
-            }
-            int colon = text.lastIndexOf(':');
-            boolean bareSix = colon >= 0 && text.indexOf(':') != colon && !text.startsWith("[");
-            if (colon < 0 || bareSix || text.endsWith("]")) {
-                return new Advertised(text.replaceAll("[\\[\\]]", ""), 0);
-            }
-            String host = text.substring(0, colon).replaceAll("[\\[\\]]", "");
-            return new Advertised(host, Integer.parseInt(text.substring(colon + 1)));
-        }
     }
 }

@@ -7,13 +7,9 @@ import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.BrokerConfigReader;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.ConfigException;
-import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.config.UsersFile;
-import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PresentPlugins;
-import io.mortise.kernel.security.ListenerGuard;
-import io.mortise.spi.Refusal;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Broker.Endpoint;
@@ -214,15 +210,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         public List<String> check() {
             BrokerOptions options = options();
             BrokerConfig checked = options.config();
-            for (ListenerConfig listener : checked.listeners().values()) {
-                Listeners.check(
-                        listener.name(),
-                        options.listener(checked, listener.name(), new TlsFiles()));
-                Refusal refusal = ListenerGuard.check(checked, listener, true);
-                if (refusal != null) {
-                    throw refusal.asException();
-                }
-            }
+            new ConfiguredListeners(options, checked).check();
             return new PresentPlugins(bundles, data.resolve("plugins")).check(checked);
         }
 

@@ -2,34 +2,58 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.mortise.kernel.config.ListenerConfig;
-import io.mortise.kernel.listener.ListenerSettings;
+import io.mortise.kernel.listener.ListenerSettings.Pem;
 import io.mortise.kernel.runtime.WholeFile;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 
-/** Reads the PEM files of a listener. */
-final class TlsFiles {
-    ListenerSettings.Tls read(Path home, String listener, ListenerConfig.Tls tls) {
-        String clients = tls.clients();
-        return new ListenerSettings.Tls(
-                bytes(home.resolve(tls.certificate()), listener, "certificate"),
-                bytes(home.resolve(tls.key()), listener, "key"),
-                clients == null ? null : bytes(home.resolve(clients), listener, "clients"));
+/** Reads the PEM files of a listener, anew each time. Equal for the same files. */
+final class TlsFiles implements Supplier<Pem> {
+    private final Path home;
+    private final String listener;
+    private final ListenerConfig.Tls tls;
+
+    TlsFiles(Path home, String listener, ListenerConfig.Tls tls) {
+        this.home = home;
+        this.listener = listener;
+        this.tls = tls;
     }
 
-    private static byte[] bytes(Path path, String listener, String what) {
-        Path absolute = path.toAbsolutePath().normalize();
+    @Override
+    public Pem get() {
+        String clients = tls.clients();
+        return new Pem(
+                text(tls.certificate(), "certificate"),
+                text(tls.key(), "key"),
+                clients == null ? null : text(clients, "clients"));
+    }
+
+    private String text(String path, String what) {
         try {
-            return WholeFile.read(absolute);
+            return new String(
+                    WholeFile.read(home.resolve(path).toAbsolutePath().normalize()), ISO_8859_1);
         } catch (IOException unreadable) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
                     "listener '%s': %s: correct listeners.%s.tls.%s in mortise.yaml"
                             .formatted(listener, unreadable.getMessage(), listener, what));
         }
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof TlsFiles files && tls.equals(files.tls);
+    }
+
+    @Override
+    public int hashCode() {
+        return tls.hashCode();
     }
 }

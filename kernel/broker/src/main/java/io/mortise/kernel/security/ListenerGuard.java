@@ -27,6 +27,9 @@ public final class ListenerGuard {
      */
     public static @Nullable Refusal check(
             BrokerConfig config, ListenerConfig listener, boolean users) {
+        if (!listener.enabled()) {
+            return null;
+        }
         for (String address : listener.bind()) {
             Refusal refusal = check(config, listener, address, users);
             if (refusal != null) {

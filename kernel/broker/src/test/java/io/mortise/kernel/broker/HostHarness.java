@@ -83,8 +83,10 @@ final class HostHarness implements AutoCloseable {
         listeners =
                 new Listeners(
                         name ->
-                                listenerSettings.getOrDefault(
-                                        name, ListenerSettings.DEFAULT.withPort(0)),
+                                Map.of(
+                                        name,
+                                        listenerSettings.getOrDefault(
+                                                name, ListenerSettings.DEFAULT.withPort(0))),
                         (listener, address) -> null,
                         clock,
                         scheduler,

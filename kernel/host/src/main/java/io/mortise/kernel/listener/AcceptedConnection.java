@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.Map;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
 
@@ -21,29 +22,19 @@ final class AcceptedConnection implements Connection {
     private static final AttributeKey<AcceptedConnection> KEY =
             AttributeKey.valueOf(AcceptedConnection.class, "connection");
 
+    private final Claim claim;
+    private final Arrival arrival;
     private final Channel channel;
     private final InetSocketAddress remote;
-    private final String listener;
-    private final boolean encrypted;
-    private final ReadBuffers buffers;
-    private final FirstFrames.Pending pending;
     private final long sinceMillis;
     private volatile String name = "";
     private volatile @Nullable Principal principal;
 
-    AcceptedConnection(
-            Channel channel,
-            String listener,
-            boolean encrypted,
-            ReadBuffers buffers,
-            FirstFrames.Pending pending,
-            long sinceMillis) {
-        this.channel = channel;
-        this.remote = (InetSocketAddress) channel.remoteAddress();
-        this.listener = listener;
-        this.encrypted = encrypted;
-        this.buffers = buffers;
-        this.pending = pending;
+    AcceptedConnection(Claim claim, Arrival arrival, InetSocketAddress remote, long sinceMillis) {
+        this.claim = claim;
+        this.arrival = arrival;
+        this.channel = arrival.channel();
+        this.remote = remote;
         this.sinceMillis = sinceMillis;
         channel.attr(KEY).set(this);
     }
@@ -60,10 +51,10 @@ final class AcceptedConnection implements Connection {
                 channel.id().asLongText(),
                 name,
                 pluginId,
-                listener,
+                listener(),
                 NetUtil.toSocketAddressString(remote),
                 known,
-                encrypted,
+                encrypted(),
                 sinceMillis);
     }
 
@@ -85,12 +76,12 @@ final class AcceptedConnection implements Connection {
 
     @Override
     public String listener() {
-        return listener;
+        return arrival.listener();
     }
 
     @Override
     public boolean encrypted() {
-        return encrypted;
+        return arrival.encrypted();
     }
 
     @Override
@@ -107,7 +98,22 @@ final class AcceptedConnection implements Connection {
 
     @Override
     public void established() {
-        pending.done();
-        buffers.established();
+        arrival.pending().done();
+        arrival.buffers().established();
+    }
+
+    @Override
+    public boolean upgradeToWebSocket(String target, Iterable<Map.Entry<String, String>> headers) {
+        return new WebSocketHandOver(claim, this).run(target, headers);
+    }
+
+    Arrival arrival() {
+        return arrival;
+    }
+
+    /** The channel goes on to another plugin. */
+    void leave() {
+        arrival.pending().done();
+        channel.attr(KEY).set(null);
     }
 }

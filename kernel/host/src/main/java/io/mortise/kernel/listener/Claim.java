@@ -4,68 +4,101 @@ package io.mortise.kernel.listener;
 
 import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.Metrics.Counter;
-import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.Detector;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.runtime.Clock;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
-import io.netty.handler.ssl.SslContext;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** One run of a plugin that takes the connections of one listener. */
 final class Claim {
     private static final Logger LOG = LoggerFactory.getLogger(Claim.class);
 
-    private final ListenerSpec spec;
+    private final Request request;
+    private final String name;
     private final ListenerSettings settings;
-    private final ConnectionAcceptor acceptor;
-    private final PluginListeners plugin;
+    private final @Nullable Port port;
     private final FirstFrames firstFrames;
     private final Clock clock;
     private final AtomicInteger open = new AtomicInteger();
     private final Counter refused;
-    private final Registration shown;
+    private final List<Registration> shown = new ArrayList<>();
 
-    Claim(
-            ListenerSpec spec,
-            ListenerSettings settings,
-            ConnectionAcceptor acceptor,
-            PluginListeners plugin,
-            FirstFrames firstFrames,
-            Clock clock,
-            ListenerMetrics metrics) {
-        this.spec = spec;
-        this.settings = settings;
-        this.acceptor = acceptor;
-        this.plugin = plugin;
-        this.firstFrames = firstFrames;
-        this.clock = clock;
-        this.refused = metrics.refused(spec.name());
-        this.shown = metrics.connections(spec.name(), open::get);
+    /** What a plugin asks for; it gets a claim on each listener of that protocol. */
+    record Request(PluginListeners plugin, ListenerSpec spec, ConnectionAcceptor acceptor) {
+        /** Behind an HTTP request the protocol's own first bytes are not to be seen. */
+        Detector detector(ListenerSettings settings) {
+            return settings.webSocketOnly() ? Detector.ANY : spec.detector();
+        }
     }
 
-    ListenerSpec spec() {
-        return spec;
+    /**
+     * @param port null if the listener is switched off
+     */
+    Claim(
+            Request request,
+            String name,
+            ListenerSettings settings,
+            @Nullable Port port,
+            Clock clock,
+            ListenerMetrics metrics) {
+        this.request = request;
+        this.name = name;
+        this.settings = settings;
+        this.port = port;
+        this.clock = clock;
+        long timeoutNanos = TimeUnit.SECONDS.toNanos(request.spec().firstFrameTimeoutSeconds());
+        this.firstFrames = new FirstFrames(clock, timeoutNanos, metrics.overdue());
+        this.refused = metrics.refused(name);
+        shown.add(metrics.connections(name, open::get));
+        ServerCertificate certificate = port == null ? null : port.entrance().certificate();
+        if (certificate != null) {
+            shown.add(metrics.expiry(name, certificate));
+        }
+    }
+
+    /** Of the listener. */
+    String name() {
+        return name;
+    }
+
+    /** The name of the listener that the plugin asked for. */
+    String protocol() {
+        return request.spec().name();
     }
 
     ListenerSettings settings() {
         return settings;
     }
 
-    /** Whether it recognises nothing: it gets what the others on its port do not know. */
-    boolean takesAll() {
-        return spec.detector().equals(Detector.ANY);
+    /** Null if the listener is switched off. */
+    @Nullable Port port() {
+        return port;
     }
 
-    String pluginId() {
-        return plugin.id();
+    Detector detector() {
+        return request.detector(settings);
+    }
+
+    /** Whether it recognises nothing: it gets what the others on its port do not know. */
+    boolean takesAll() {
+        return detector().equals(Detector.ANY);
+    }
+
+    PluginListeners plugin() {
+        return request.plugin();
     }
 
     FirstFrames firstFrames() {
@@ -74,85 +107,107 @@ final class Claim {
 
     /** It takes no more connections. */
     void release() {
-        shown.close();
+        shown.forEach(Registration::close);
     }
 
     /** Takes an accepted channel that is on no loop yet. On the accepting loop. */
-    void take(Channel channel, @Nullable SslContext tls) {
+    void take(Channel channel, Entrance entrance) {
         if (!count(channel)) {
             channel.unsafe().closeForcibly();
             return;
         }
         var buffers = new ReadBuffers();
         channel.config().setRecvByteBufAllocator(buffers);
-        channel.pipeline().addLast(new Opening(this, tls, buffers));
-        plugin.adopt(channel);
+        channel.pipeline().addLast(new Opening(entrance, buffers));
+        plugin().adopt(channel);
     }
 
-    /** Takes a channel whose first bytes were looked at on another loop, which it has left. */
-    void takeChosen(Channel channel, ReadBuffers buffers, boolean encrypted, Runnable opened) {
-        if (!count(channel)) {
-            channel.unsafe().closeForcibly();
-            return;
-        }
-        plugin.adopt(channel)
-                .addListener(
-                        future -> {
-                            if (future.isSuccess() && open(channel, encrypted, buffers)) {
-                                opened.run();
-                            }
-                        });
-    }
-
-    private boolean count(Channel channel) {
-        if (open.incrementAndGet() > settings.maxConnections()) {
-            open.decrementAndGet();
+    /** Counts a channel until it closes; false if there is no room for it. */
+    boolean count(Channel channel) {
+        // Not this claim in the listener below: a channel that moves on must not hold our plugin.
+        AtomicInteger counted = open;
+        if (counted.incrementAndGet() > settings.maxConnections()) {
+            counted.decrementAndGet();
             refused.add(1);
-            Closings.tell(channel, "listener '" + spec.name() + "' has maxConnections already");
+            Closings.tell(channel, "listener '" + name + "' has maxConnections already");
             return false;
         }
-        channel.closeFuture().addListener(closed -> open.decrementAndGet());
+        channel.closeFuture().addListener(closed -> counted.decrementAndGet());
         return true;
     }
 
-    private boolean open(Channel channel, boolean encrypted, ReadBuffers buffers) {
-        if (channel.remoteAddress() == null) {
-            channel.close();
-            return false;
+    /**
+     * Takes a counted channel from the loop that it is on.
+     *
+     * @param waiting the context of its last handler, a {@link HeldBytes}
+     * @param arrived adds the handlers behind that one, on the plugin's loop
+     */
+    void move(ChannelHandlerContext waiting, Runnable arrived) {
+        var held = (HeldBytes) waiting.handler();
+        Channel channel = waiting.channel();
+        channel.config().setAutoRead(false);
+        channel.deregister()
+                .addListener(
+                        left ->
+                                plugin().adopt(channel)
+                                        .addListener(
+                                                adopted -> {
+                                                    if (adopted.isSuccess()) {
+                                                        arrived.run();
+                                                        held.passOn(waiting);
+                                                    } else {
+                                                        held.forget();
+                                                    }
+                                                }));
+    }
+
+    /** Begins a channel's first-frame time-out. */
+    FirstFrames.Pending expect(Channel channel) {
+        return firstFrames.add(channel);
+    }
+
+    /** Gives the plugin a channel that is on its loop, after the WebSocket handshake if any. */
+    void begin(Arrival arrival) {
+        ListenerSettings.WebSocket webSocket = settings.webSocket();
+        if (webSocket != null && settings.webSocketOnly()) {
+            WebSocketHandshake.await(arrival.channel(), name, webSocket, () -> open(arrival));
+        } else {
+            open(arrival);
         }
-        FirstFrames.Pending pending = firstFrames.add(channel);
-        channel.closeFuture().addListener(closed -> pending.done());
-        Connection connection =
-                new AcceptedConnection(
-                        channel, spec.name(), encrypted, buffers, pending, clock.wallMillis());
-        try {
-            acceptor.accept(connection);
-            return true;
-        } catch (RuntimeException | LinkageError bug) {
-            LOG.error("Plugin '{}' failed to accept a connection", plugin.id(), bug);
+    }
+
+    /** Has the plugin add its handlers. */
+    void open(Arrival arrival) {
+        Channel channel = arrival.channel();
+        InetSocketAddress remote = Peers.of(channel);
+        if (remote == null) {
             channel.close();
-            return false;
+            return;
+        }
+        try {
+            request.acceptor()
+                    .accept(new AcceptedConnection(this, arrival, remote, clock.wallMillis()));
+        } catch (RuntimeException | LinkageError bug) {
+            LOG.error("Plugin '{}' failed to accept a connection", plugin().id(), bug);
+            channel.close();
         }
     }
 
     /** Fills the pipeline when the channel has come to its loop. */
-    private static final class Opening extends ChannelInitializer<Channel> {
-        private final Claim claim;
-        private final @Nullable SslContext tls;
+    private final class Opening extends ChannelInitializer<Channel> {
+        private final Entrance entrance;
         private final ReadBuffers buffers;
 
-        Opening(Claim claim, @Nullable SslContext tls, ReadBuffers buffers) {
-            this.claim = claim;
-            this.tls = tls;
+        Opening(Entrance entrance, ReadBuffers buffers) {
+            this.entrance = entrance;
             this.buffers = buffers;
         }
 
         @Override
         protected void initChannel(Channel channel) {
-            if (tls != null) {
-                TlsFailures.addBehind(tls, channel);
-            }
-            claim.open(channel, tls != null, buffers);
+            var arrival =
+                    new Arrival(channel, name, entrance.encrypted(), buffers, expect(channel));
+            entrance.enter(channel, () -> begin(arrival));
         }
     }
 }

@@ -17,6 +17,6 @@ final class Closings {
      * @param why without control characters
      */
     static void tell(Channel channel, String why) {
-        CONNECTIONS.debug("client at {} closed: {}", channel.remoteAddress(), why);
+        CONNECTIONS.debug("client at {} closed: {}", Peers.of(channel), why);
     }
 }

@@ -49,6 +49,7 @@ final class FirstFrames {
     Pending add(Channel channel) {
         var pending = new Pending(clock.nanoTime() + timeoutNanos, channel);
         oldestFirst.add(pending);
+        channel.closeFuture().addListener(closed -> pending.done());
         return pending;
     }
 

@@ -45,6 +45,16 @@ final class ListenerMetrics {
                 listener);
     }
 
+    /** Shows when the certificate of a listener expires. */
+    Registration expiry(String listener, ServerCertificate certificate) {
+        return metrics.gauge(
+                "mortise_listener_certificate_expiry_seconds",
+                "When the certificate in use expires, in seconds since 1970",
+                () -> certificate.expires().getEpochSecond(),
+                "listener",
+                listener);
+    }
+
     /** Shows the open connections of a listener. */
     Registration connections(String listener, IntSupplier open) {
         return metrics.gauge(

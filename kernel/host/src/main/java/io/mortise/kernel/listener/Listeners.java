@@ -9,24 +9,16 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker.Endpoint;
 import io.mortise.spi.plugin.Metrics;
-import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.Detector;
-import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.util.NetUtil;
-import io.netty.util.ReferenceCountUtil;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.ByteArrayInputStream;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,12 +29,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-
-import javax.net.ssl.SSLException;
 
 /**
  * All sockets of the broker. They belong to the kernel, not to plugins: a new version of a plugin
@@ -54,7 +45,7 @@ public final class Listeners implements AutoCloseable {
     private static final long UNDECIDED_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Function<String, ListenerSettings> settings;
+    private final Function<String, Map<String, ListenerSettings>> settings;
     private final BindRule rule;
     private final Clock clock;
     private final ListenerMetrics metrics;
@@ -65,18 +56,23 @@ public final class Listeners implements AutoCloseable {
     private final LoopWatchdog watchdog;
     private final Registration sweeping;
     private final Registration ticking;
+    private final Registration reloading;
     private final Map<String, Port> byListener = new TreeMap<>();
     private final Set<PluginListeners> runs = ConcurrentHashMap.newKeySet();
+
+    /** Oldest first; read by event loops, which must not wait for this object's lock. */
+    private final List<Claim> claims = new CopyOnWriteArrayList<>();
 
     /** Read for every metadata request of a client; replaced when a listener comes or goes. */
     private volatile List<Endpoint> endpoints = List.of();
 
     /**
-     * @param settings by listener name; {@link ListenerSettings#DEFAULT} where nothing is set
+     * @param settings gets the name that a plugin asks for; gives all listeners of that protocol by
+     *     their names, the one of that very name among them
      * @param rule asked before each bind
      */
     public Listeners(
-            Function<String, ListenerSettings> settings,
+            Function<String, Map<String, ListenerSettings>> settings,
             BindRule rule,
             Clock clock,
             Scheduler scheduler,
@@ -88,6 +84,7 @@ public final class Listeners implements AutoCloseable {
         this.watchdog = new LoopWatchdog(clock, this.metrics.stalls());
         this.sweeping = scheduler.repeat(this::sweep, SWEEP_NANOS);
         this.ticking = scheduler.repeat(watchdog::tick, TICK_NANOS);
+        this.reloading = scheduler.repeat(this::reloadCertificates, SWEEP_NANOS);
     }
 
     /**
@@ -116,7 +113,7 @@ public final class Listeners implements AutoCloseable {
     public synchronized Registration hold(String pluginId) {
         List<Port> held = new ArrayList<>();
         for (Port port : List.copyOf(byListener.values())) {
-            if (port.current().stream().anyMatch(claim -> claim.pluginId().equals(pluginId))) {
+            if (port.current().stream().anyMatch(claim -> claim.plugin().id().equals(pluginId))) {
                 port.hold(pluginId);
                 held.add(port);
             }
@@ -154,6 +151,7 @@ public final class Listeners implements AutoCloseable {
     public void close() {
         sweeping.close();
         ticking.close();
+        reloading.close();
         synchronized (this) {
             byListener.values().forEach(Port::close);
             byListener.clear();
@@ -171,97 +169,95 @@ public final class Listeners implements AutoCloseable {
         return watchdog.watch(pluginId, group, channels);
     }
 
-    /** Gives a listener to one run of a plugin, opening its port if need be. */
-    synchronized Registration claim(
-            PluginListeners plugin, ListenerSpec spec, ConnectionAcceptor acceptor) {
-        ListenerSettings wanted = settings.apply(spec.name());
-        Port port = byListener.get(spec.name());
-        if (port == null) {
-            port = openPort(spec, wanted);
-        } else {
-            refuseForeign(plugin, spec, port);
-        }
-        long timeoutNanos = TimeUnit.SECONDS.toNanos(spec.firstFrameTimeoutSeconds());
-        var claim =
-                new Claim(
-                        spec,
-                        wanted,
-                        acceptor,
-                        plugin,
-                        new FirstFrames(clock, timeoutNanos, metrics.overdue()),
-                        clock,
-                        metrics);
-        port.add(claim);
-        byListener.put(spec.name(), port);
-        refreshEndpoints();
-        LOG.info(
-                "Listener '{}' of plugin '{}' is ready on {}{}",
-                spec.name(),
-                plugin.id(),
-                text(port.addresses()),
-                port.encrypted() ? " (TLS)" : "");
-        Port claimed = port;
-        return () -> unclaim(claimed, claim);
+    /** The claims on all listeners of a protocol, the newest first. */
+    List<Claim> claimsOf(String protocol) {
+        return claims.stream().filter(it -> it.protocol().equals(protocol)).toList().reversed();
     }
 
-    private static void refuseForeign(PluginListeners plugin, ListenerSpec spec, Port port) {
-        for (Claim claim : port.current()) {
-            if (claim.spec().name().equals(spec.name()) && !claim.pluginId().equals(plugin.id())) {
+    /** Gives all listeners of a protocol to one run of a plugin, or none of them. */
+    synchronized Registration claim(Claim.Request request) {
+        List<Claim> made = new ArrayList<>();
+        try {
+            settings.apply(request.spec().name())
+                    .forEach((name, wanted) -> made.add(claim(request, name, wanted)));
+        } catch (RuntimeException refused) {
+            unclaim(made);
+            throw refused;
+        }
+        return () -> unclaim(made);
+    }
+
+    /** Opens the listener's port if need be. */
+    private Claim claim(Claim.Request request, String name, ListenerSettings wanted) {
+        refuseForeign(request.plugin(), name);
+        Port port = null;
+        if (wanted.enabled()) {
+            port =
+                    byListener.containsKey(name)
+                            ? byListener.get(name)
+                            : openPort(request, name, wanted);
+        }
+        var claim = new Claim(request, name, wanted, port, clock, metrics);
+        claims.add(claim);
+        if (port != null) {
+            port.add(claim);
+            byListener.put(name, port);
+            refreshEndpoints();
+            LOG.info(
+                    "Listener '{}' of plugin '{}' is ready on {}{}{}{}",
+                    name,
+                    request.plugin().id(),
+                    text(port.addresses()),
+                    port.entrance().proxies() == null ? "" : " (PROXY protocol)",
+                    port.entrance().encrypted() ? " (TLS)" : "",
+                    wanted.webSocketOnly() ? " (WebSocket)" : "");
+        }
+        return claim;
+    }
+
+    private void refuseForeign(PluginListeners plugin, String name) {
+        for (Claim claim : claims) {
+            if (claim.name().equals(name) && !claim.plugin().id().equals(plugin.id())) {
                 throw new RefusedException(
                         Reason.RESOURCE_EXISTS,
-                        "listener '"
-                                + spec.name()
-                                + "' belongs to plugin '"
-                                + claim.pluginId()
-                                + "': stop that plugin first");
+                        "listener '%s' belongs to plugin '%s': stop that plugin first"
+                                .formatted(name, claim.plugin().id()));
             }
         }
     }
 
-    private Port openPort(ListenerSpec spec, ListenerSettings wanted) {
-        int number = wanted.port() == -1 ? spec.defaultPort() : wanted.port();
-        for (Port port : byListener.values()) {
-            if (number != 0 && port.number() == number) {
-                return shared(spec, wanted, port);
+    private Port openPort(Claim.Request request, String name, ListenerSettings wanted) {
+        int number = wanted.port() == -1 ? request.spec().defaultPort() : wanted.port();
+        for (Map.Entry<String, Port> owner : byListener.entrySet()) {
+            Port port = owner.getValue();
+            if (number != 0
+                    && port.number() == number
+                    && PortSharing.overlap(wanted, port.settings())) {
+                Detector detector = request.detector(wanted);
+                Claim alike =
+                        port.current().stream()
+                                .filter(claim -> claim.detector().equals(detector))
+                                .findFirst()
+                                .orElse(null);
+                String other = alike == null ? owner.getKey() : alike.name();
+                PortSharing.check(number, name, wanted, other, port.settings(), alike != null);
+                return port;
             }
         }
         var port =
                 new Port(
                         transport,
                         accepting,
-                        tls(spec.name(), wanted),
+                        Entrance.of(name, wanted),
                         wanted,
                         new FirstFrames(clock, UNDECIDED_NANOS, metrics.overdue()));
         try {
-            bindAll(spec.name(), wanted, number, port);
+            bindAll(name, wanted, number, port);
             return port;
         } catch (RefusedException refused) {
             port.close();
             throw refused;
         }
-    }
-
-    private static Port shared(ListenerSpec spec, ListenerSettings wanted, Port port) {
-        if (!port.settings().addresses().equals(wanted.addresses())
-                || (wanted.tls() != null) != port.encrypted()) {
-            throw new RefusedException(
-                    Reason.INVALID_CONFIG,
-                    "listener '%s' shares port %d, so listeners.%s.bind and .tls must be those of the listener that has the port"
-                            .formatted(spec.name(), port.number(), spec.name()));
-        }
-        for (Claim claim : port.current()) {
-            if (claim.takesAll() && spec.detector().equals(Detector.ANY)) {
-                throw new RefusedException(
-                        Reason.INVALID_CONFIG,
-                        "listener '%s': port %d is that of listener '%s', and their clients begin alike: change listeners.%s.port in mortise.yaml"
-                                .formatted(
-                                        spec.name(),
-                                        port.number(),
-                                        claim.spec().name(),
-                                        spec.name()));
-            }
-        }
-        return port;
     }
 
     private void bindAll(String name, ListenerSettings wanted, int number, Port port) {
@@ -310,36 +306,19 @@ public final class Listeners implements AutoCloseable {
      * @throws RefusedException they cannot be used
      */
     public static void check(String name, ListenerSettings wanted) {
-        ReferenceCountUtil.release(tls(name, wanted));
+        Entrance.of(name, wanted);
     }
 
-    private static @Nullable SslContext tls(String name, ListenerSettings wanted) {
-        ListenerSettings.Tls tls = wanted.tls();
-        if (tls == null) {
-            return null;
-        }
-        try {
-            SslContextBuilder context =
-                    SslContextBuilder.forServer(
-                            new ByteArrayInputStream(tls.certificate()),
-                            new ByteArrayInputStream(tls.key()));
-            if (tls.clients() != null) {
-                context.trustManager(new ByteArrayInputStream(tls.clients()))
-                        .clientAuth(ClientAuth.OPTIONAL);
+    private synchronized void unclaim(List<Claim> ended) {
+        for (Claim claim : ended) {
+            claims.remove(claim);
+            claim.release();
+            Port port = claim.port();
+            if (port != null) {
+                port.remove(claim);
+                closeIfAbandoned(port);
             }
-            return context.build();
-        } catch (SSLException | IllegalArgumentException broken) {
-            throw new RefusedException(
-                    Reason.INVALID_CONFIG,
-                    "listener '%s': the files do not make a TLS context (%s): correct listeners.%s.tls in mortise.yaml"
-                            .formatted(name, broken.getMessage(), name));
         }
-    }
-
-    private synchronized void unclaim(Port port, Claim claim) {
-        port.remove(claim);
-        claim.release();
-        closeIfAbandoned(port);
     }
 
     private synchronized void release(String pluginId, List<Port> held) {
@@ -364,16 +343,26 @@ public final class Listeners implements AutoCloseable {
     }
 
     private synchronized List<Port> ports() {
-        return List.copyOf(byListener.values());
+        return byListener.values().stream().distinct().toList();
     }
 
     private void sweep() {
         ports().forEach(Port::sweep);
+        claims.forEach(claim -> claim.firstFrames().sweep());
+    }
+
+    private void reloadCertificates() {
+        for (Port port : ports()) {
+            ServerCertificate certificate = port.entrance().certificate();
+            if (certificate != null) {
+                certificate.look();
+            }
+        }
     }
 
     private static void addEndpoint(String name, Port port, List<Endpoint> endpoints) {
         for (Claim claim : port.current()) {
-            if (claim.spec().name().equals(name)) {
+            if (claim.name().equals(name)) {
                 ListenerSettings told = claim.settings();
                 String host = told.advertisedHost();
                 endpoints.add(

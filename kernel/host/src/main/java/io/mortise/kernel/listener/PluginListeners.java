@@ -53,6 +53,10 @@ public final class PluginListeners implements Registration {
         return id;
     }
 
+    Listeners listeners() {
+        return listeners;
+    }
+
     /** As {@link io.mortise.spi.protocol.ProtocolContext#listen}. */
     public synchronized Registration listen(ListenerSpec spec, ConnectionAcceptor acceptor) {
         if (closed) {
@@ -62,7 +66,7 @@ public final class PluginListeners implements Registration {
             group = listeners.group(loops, threads);
             watch = listeners.watch(id, group, channels);
         }
-        Registration claim = listeners.claim(this, spec, acceptor);
+        Registration claim = listeners.claim(new Claim.Request(this, spec, acceptor));
         claims.add(claim);
         return claim;
     }
@@ -136,6 +140,11 @@ public final class PluginListeners implements Registration {
                                 channel.unsafe().closeForcibly();
                             }
                         });
+    }
+
+    /** A channel goes on to another plugin, and does not end with this one. */
+    void disown(Channel channel) {
+        channels.remove(channel);
     }
 
     private void joinThreads() {

@@ -11,9 +11,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.ServerSocketChannel;
-import io.netty.handler.ssl.SslContext;
-
-import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 final class Port {
     private final Transport transport;
     private final EventLoopGroup accepting;
-    private final @Nullable SslContext tls;
+    private final Entrance entrance;
     private final ListenerSettings settings;
     private final FirstFrames undecided;
     private final List<Channel> servers = new ArrayList<>();
@@ -45,12 +42,12 @@ final class Port {
     Port(
             Transport transport,
             EventLoopGroup accepting,
-            @Nullable SslContext tls,
+            Entrance entrance,
             ListenerSettings settings,
             FirstFrames undecided) {
         this.transport = transport;
         this.accepting = accepting;
-        this.tls = tls;
+        this.entrance = entrance;
         this.settings = settings;
         this.undecided = undecided;
     }
@@ -83,8 +80,8 @@ final class Port {
         return settings;
     }
 
-    boolean encrypted() {
-        return tls != null;
+    Entrance entrance() {
+        return entrance;
     }
 
     List<Claim> current() {
@@ -117,7 +114,6 @@ final class Port {
 
     void sweep() {
         undecided.sweep();
-        current.forEach(claim -> claim.firstFrames().sweep());
     }
 
     void close() {
@@ -129,7 +125,7 @@ final class Port {
     private void refresh() {
         Map<String, Claim> newest = new LinkedHashMap<>();
         for (Claim claim : claims) {
-            newest.put(claim.spec().name(), claim);
+            newest.put(claim.name(), claim);
         }
         current = newest.values().stream().sorted(comparing(Claim::takesAll)).toList();
         boolean accept = !current.isEmpty();
@@ -141,13 +137,18 @@ final class Port {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             Channel child = (Channel) message;
+            if (!entrance.admits(child)) {
+                Closings.tell(child, "it is not among the addresses of proxyProtocol.from");
+                child.unsafe().closeForcibly();
+                return;
+            }
             child.config().setOption(ChannelOption.TCP_NODELAY, true);
             child.config().setOption(ChannelOption.SO_KEEPALIVE, true);
             child.pipeline().addLast(LingeringClose.INSTANCE);
             List<Claim> takers = current;
             switch (takers.size()) {
                 case 0 -> child.unsafe().closeForcibly();
-                case 1 -> takers.getFirst().take(child, tls);
+                case 1 -> takers.getFirst().take(child, entrance);
                 default -> look(child, takers);
             }
         }
@@ -190,13 +191,10 @@ final class Port {
 
         @Override
         protected void initChannel(Channel channel) {
-            if (tls != null) {
-                TlsFailures.addBehind(tls, channel);
-            }
-            channel.pipeline()
-                    .addLast(
-                            new ProtocolChoice(
-                                    takers, buffers, tls != null, undecided.add(channel)));
+            var choice =
+                    new ProtocolChoice(
+                            takers, buffers, entrance.encrypted(), undecided.add(channel));
+            entrance.enter(channel, () -> channel.pipeline().addLast(choice));
         }
     }
 }

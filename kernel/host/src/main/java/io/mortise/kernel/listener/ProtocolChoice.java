@@ -6,9 +6,6 @@ import io.mortise.spi.protocol.Detector.Detection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -16,7 +13,7 @@ import java.util.List;
  * Looks at the first bytes on a shared port, on the kernel's accepting loop, and moves the
  * connection with these bytes to the plugin whose protocol they are.
  */
-final class ProtocolChoice extends ChannelInboundHandlerAdapter {
+final class ProtocolChoice extends HeldBytes {
     /** What a detector is shown at most. */
     private static final int MAX_BYTES = 64;
 
@@ -24,7 +21,6 @@ final class ProtocolChoice extends ChannelInboundHandlerAdapter {
     private final ReadBuffers buffers;
     private final boolean encrypted;
     private final FirstFrames.Pending pending;
-    private @Nullable ByteBuf seen;
     private boolean moving;
 
     ProtocolChoice(
@@ -40,26 +36,11 @@ final class ProtocolChoice extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        ByteBuf bytes = (ByteBuf) message;
-        if (seen == null) {
-            seen = bytes;
-        } else {
-            seen = ctx.alloc().compositeBuffer().addComponent(true, seen).addComponent(true, bytes);
-        }
-        if (!moving) {
+        super.channelRead(ctx, message);
+        ByteBuf seen = held();
+        if (!moving && seen != null) {
             choose(ctx, seen);
         }
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
-        pending.done();
-        forget();
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        ctx.close();
     }
 
     private void choose(ChannelHandlerContext ctx, ByteBuf bytes) {
@@ -70,7 +51,7 @@ final class ProtocolChoice extends ChannelInboundHandlerAdapter {
             if (undecided && length < MAX_BYTES && claim.takesAll()) {
                 return; // another one may still recognise it
             }
-            Detection detection = claim.spec().detector().detect(shown);
+            Detection detection = claim.detector().detect(shown);
             if (detection == Detection.MATCH) {
                 move(ctx, claim);
                 return;
@@ -87,34 +68,19 @@ final class ProtocolChoice extends ChannelInboundHandlerAdapter {
         moving = true;
         pending.done();
         Channel channel = ctx.channel();
-        channel.config().setAutoRead(false);
-        channel.deregister()
-                .addListener(
-                        left -> claim.takeChosen(channel, buffers, encrypted, () -> begin(ctx)));
-    }
-
-    /** On the plugin's loop: its handlers stand behind this one and see a fresh connection. */
-    private void begin(ChannelHandlerContext ctx) {
-        ctx.fireChannelActive();
-        ByteBuf bytes = seen;
-        seen = null;
-        if (bytes != null) {
-            ctx.fireChannelRead(bytes);
-            ctx.fireChannelReadComplete();
+        if (!claim.count(channel)) {
+            ctx.close();
+            return;
         }
-        ctx.pipeline().remove(this);
-        ctx.channel().config().setAutoRead(true);
-    }
-
-    private void forget() {
-        if (seen != null) {
-            seen.release();
-            seen = null;
-        }
-    }
-
-    @Override
-    public void handlerRemoved(ChannelHandlerContext ctx) {
-        forget();
+        claim.move(
+                ctx,
+                () ->
+                        claim.begin(
+                                new Arrival(
+                                        channel,
+                                        claim.name(),
+                                        encrypted,
+                                        buffers,
+                                        claim.expect(channel))));
     }
 }

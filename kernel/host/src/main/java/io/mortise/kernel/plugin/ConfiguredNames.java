@@ -46,7 +46,13 @@ public final class ConfiguredNames {
         plugins.forEach(plugin -> ids.add(plugin.id()));
         sections.forEach(
                 (id, section) ->
-                        judge(section.where(), "plugins." + id, id, ids, "plugin '" + id + "'"));
+                        judge(
+                                section.where(),
+                                "plugins." + id,
+                                id,
+                                ids,
+                                "plugin '" + id + "'",
+                                ""));
     }
 
     private void listeners(Collection<ListenerConfig> listeners) {
@@ -61,17 +67,31 @@ public final class ConfiguredNames {
         }
         for (ListenerConfig listener : listeners) {
             String name = listener.name();
+            String protocol = listener.protocol();
+            boolean further = !protocol.equals(name);
+            if (further && names.contains(name)) {
+                throw new RefusedException(
+                        Reason.INVALID_CONFIG,
+                        "%s: 'listeners.%s' is a protocol itself: give the listener of '%s' another name"
+                                .formatted(listener.declared(), name, protocol));
+            }
             judge(
                     listener.declared(),
-                    "listeners." + name,
-                    name,
+                    "listeners." + name + (further ? ".protocol: " + protocol : ""),
+                    protocol,
                     names,
-                    "plugin with the listener '" + name + "'");
+                    "plugin with the listener '" + protocol + "'",
+                    further ? "" : " (one more listener of a protocol names it by 'protocol:')");
         }
     }
 
     private void judge(
-            String where, String path, String name, Collection<String> known, String what) {
+            String where,
+            String path,
+            String name,
+            Collection<String> known,
+            String what,
+            String hint) {
         if (known.contains(name)) {
             return;
         }
@@ -79,7 +99,7 @@ public final class ConfiguredNames {
         if (right != null) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    where + ": unknown name '" + path + "'; did you mean '" + right + "'?");
+                    where + ": unknown name '" + path + "'; did you mean '" + right + "'?" + hint);
         }
         notes.add(
                 "%s: '%s' has no effect until there is a %s; there are: %s"

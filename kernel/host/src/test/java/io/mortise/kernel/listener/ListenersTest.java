@@ -59,7 +59,7 @@ class ListenersTest {
     void open() {
         listeners =
                 new Listeners(
-                        name -> settings.getOrDefault(name, FREE_PORT),
+                        name -> Map.of(name, settings.getOrDefault(name, FREE_PORT)),
                         (name, address) -> rule.check(name, address),
                         clock,
                         scheduler,
@@ -437,13 +437,14 @@ class ListenersTest {
     }
 
     private static ListenerSettings.Tls tls() throws IOException {
-        return new ListenerSettings.Tls(resource("certificate.pem"), resource("key.pem"), null);
+        var pem = new ListenerSettings.Pem(resource("certificate.pem"), resource("key.pem"), null);
+        return new ListenerSettings.Tls(() -> pem, false);
     }
 
-    private static byte[] resource(String name) throws IOException {
+    private static String resource(String name) throws IOException {
         try (InputStream in = ListenersTest.class.getResourceAsStream(name)) {
             assertThat(in).as(name).isNotNull();
-            return in.readAllBytes();
+            return new String(in.readAllBytes(), US_ASCII);
         }
     }
 

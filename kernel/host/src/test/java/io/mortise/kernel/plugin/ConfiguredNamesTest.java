@@ -51,10 +51,21 @@ final class ConfiguredNamesTest {
     void refusesMisspeltNamesWithTheRightOne(String yaml, String names) {
         String[] wrongAndRight = names.split(" -> ", 2);
         assertThatThrownBy(() -> check(yaml, SHIPPED))
-                .hasMessage(
+                .hasMessageStartingWith(
                         "INVALID_CONFIG: mortise.yaml line 1: unknown name '%s'; did you mean"
                                 + " '%s'?",
                         (Object[]) wrongAndRight);
+    }
+
+    @Test
+    void aFurtherListenerIsJudgedByItsProtocol() throws Exception {
+        assertThat(check("listeners: {mqtts: {protocol: mqtt, port: 8883}}", SHIPPED)).isEmpty();
+        assertThatThrownBy(() -> check("listeners: {mqtts: {port: 8883}}", SHIPPED))
+                .hasMessageContaining("names it by 'protocol:'");
+        assertThatThrownBy(() -> check("listeners: {out: {protocol: kafak}}", SHIPPED))
+                .hasMessageEndingWith("'listeners.out.protocol: kafak'; did you mean 'kafka'?");
+        assertThatThrownBy(() -> check("listeners: {kafka: {protocol: mqtt}}", SHIPPED))
+                .hasMessageContaining("'listeners.kafka' is a protocol itself");
     }
 
     @Test

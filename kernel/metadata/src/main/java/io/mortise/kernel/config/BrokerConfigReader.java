@@ -53,7 +53,8 @@ public final class BrokerConfigReader {
         roles(root);
         int cores = Runtime.getRuntime().availableProcessors();
         int eventLoops = root.integer("eventLoops", Math.min(2, cores), 1, 1_024);
-        Map<String, ListenerConfig> listeners = listeners(root.section("listeners"));
+        Map<String, ListenerConfig> listeners =
+                new ListenersReader(file).read(root.section("listeners"));
         TopicPolicy topics = topics(root.section("topics"));
         LogsConfig logs = LogsConfig.read(root.section("logs"));
         Map<String, PluginSection> plugins = plugins(root.section("plugins"));
@@ -96,43 +97,6 @@ public final class BrokerConfigReader {
                             + ROLES
                             + " (nodes with fewer roles are not supported yet)");
         }
-    }
-
-    private Map<String, ListenerConfig> listeners(Section section) throws ConfigException {
-        Map<String, ListenerConfig> listeners = new LinkedHashMap<>();
-        for (String name : section.keys()) {
-            String declared = section.where(name);
-            listeners.put(name, listener(name, declared, section.section(name)));
-        }
-        return listeners;
-    }
-
-    private ListenerConfig listener(String name, String declared, Section section)
-            throws ConfigException {
-        List<String> bind = section.list("bind", ListenerConfig.LOOPBACK);
-        if (bind.isEmpty()) {
-            throw section.fault("bind", "names no address");
-        }
-        int port = section.integer("port", 0, 1, 65_535);
-        String advertised = section.optional("advertised");
-        ListenerConfig.Tls tls = section.has("tls") ? tls(section.section("tls")) : null;
-        int most =
-                section.integer(
-                        "maxConnections", ListenerConfig.MAX_CONNECTIONS, 1, Integer.MAX_VALUE);
-        String where = where(section, "bind", "listeners." + name + ".bind");
-        section.done();
-        return new ListenerConfig(name, bind, port, advertised, tls, most, where, declared);
-    }
-
-    private static ListenerConfig.Tls tls(Section section) throws ConfigException {
-        String clients = section.optional("clients");
-        ListenerConfig.Tls tls =
-                new ListenerConfig.Tls(
-                        HomePath.of(section, "certificate", section.required("certificate")),
-                        HomePath.of(section, "key", section.required("key")),
-                        clients == null ? null : HomePath.of(section, "clients", clients));
-        section.done();
-        return tls;
     }
 
     private static TopicPolicy topics(Section section) throws ConfigException {

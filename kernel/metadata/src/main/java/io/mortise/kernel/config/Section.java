@@ -73,6 +73,11 @@ final class Section {
         return value(key) != null;
     }
 
+    /** Whether the key has one value, rather than none, a list or a section. */
+    boolean hasScalar(String key) {
+        return value(key) instanceof Yaml.Scalar;
+    }
+
     @Nullable String optional(String key) throws ConfigException {
         Yaml value = value(key);
         if (value == null) {

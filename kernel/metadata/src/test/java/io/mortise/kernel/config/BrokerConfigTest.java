@@ -78,8 +78,9 @@ final class BrokerConfigTest {
         ListenerConfig mqtt = config.listener("mqtt");
         assertThat(mqtt.bind()).containsExactly("0.0.0.0", "::");
         assertThat(mqtt.port()).isEqualTo(2883);
-        assertThat(mqtt.advertised()).isEqualTo("broker.example:1883");
-        assertThat(mqtt.tls()).isEqualTo(new ListenerConfig.Tls("a.crt", "a.key", "ca.crt"));
+        assertThat(mqtt.advertised())
+                .isEqualTo(new ListenerConfig.Advertised("broker.example", 1883));
+        assertThat(mqtt.tls()).isEqualTo(new ListenerConfig.Tls("a.crt", "a.key", "ca.crt", false));
         assertThat(mqtt.where()).isEqualTo("mortise.yaml line 4: listeners.mqtt.bind");
         assertThat(config.topics())
                 .isEqualTo(

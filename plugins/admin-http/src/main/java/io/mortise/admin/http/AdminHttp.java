@@ -43,6 +43,7 @@ public final class AdminHttp implements AdminProvider {
                 new CallerGate(context.administration(), context.broker().security(), connection);
         pipeline.addLast(new HttpServerCodec());
         pipeline.addLast(new FlowControlHandler()); // one read may bring several requests
+        pipeline.addLast(new WebSocketUpgrades(connection, connections));
         pipeline.addLast(gate);
         pipeline.addLast(new WholeRequests(maxBodyBytes));
         pipeline.addLast(new ResourceHandler(context.administration(), gate::caller));

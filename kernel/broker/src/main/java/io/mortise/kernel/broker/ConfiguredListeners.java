@@ -1,0 +1,152 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.broker;
+
+import static java.util.Comparator.comparing;
+
+import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.HostRange;
+import io.mortise.kernel.config.ListenerConfig;
+import io.mortise.kernel.listener.ListenerSettings;
+import io.mortise.kernel.listener.ListenerSettings.Proxies;
+import io.mortise.kernel.listener.ListenerSettings.WebSocket;
+import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.listener.PortSharing;
+import io.mortise.kernel.security.ListenerGuard;
+import io.mortise.spi.Refusal;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The listeners of a configuration as the sockets need them.
+ *
+ * @param configured may be newer than that of the options
+ */
+record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
+    /** Of the plugins that are shipped, for {@link #check}: only a started one tells its own. */
+    private static final Map<String, Integer> USUAL_PORTS =
+            Map.of(
+                    "mqtt", 1883,
+                    "kafka", 9092,
+                    "amqp", 5672,
+                    "amqp-management", 15_672,
+                    "amqp-prometheus", 15_692,
+                    "kafka-connect", 8083,
+                    "admin", 8080);
+
+    /** By name: first the one that is named as the protocol, then those that name it. */
+    Map<String, ListenerSettings> of(String protocol) {
+        Map<String, ListenerSettings> listeners = new LinkedHashMap<>();
+        listeners.put(protocol, settings(configured.listener(protocol)));
+        for (ListenerConfig listener : written()) {
+            if (listener.protocol().equals(protocol)) {
+                listeners.put(listener.name(), settings(listener));
+            }
+        }
+        return listeners;
+    }
+
+    /**
+     * Checks what can be checked without opening a port.
+     *
+     * @throws io.mortise.spi.RefusedException the first fault
+     */
+    void check() {
+        Map<String, ListenerConfig> all = new LinkedHashMap<>();
+        written().forEach(it -> all.put(it.protocol(), configured.listener(it.protocol())));
+        written().forEach(it -> all.put(it.name(), it));
+        List<ListenerConfig> earlier = new ArrayList<>();
+        for (ListenerConfig listener : all.values()) {
+            Listeners.check(listener.name(), settings(listener));
+            Refusal refusal = ListenerGuard.check(configured, listener, true);
+            if (refusal != null) {
+                throw refusal.asException();
+            }
+            earlier.forEach(owner -> checkSharing(listener, owner));
+            earlier.add(listener);
+        }
+    }
+
+    private void checkSharing(ListenerConfig listener, ListenerConfig owner) {
+        ListenerSettings wanted = settings(listener);
+        ListenerSettings owned = settings(owner);
+        int port = number(listener);
+        if (port != 0 && port == number(owner) && PortSharing.overlap(wanted, owned)) {
+            boolean alike = beginning(listener).equals(beginning(owner));
+            PortSharing.check(port, listener.name(), wanted, owner.name(), owned, alike);
+        }
+    }
+
+    /** What its clients speak first. */
+    private static String beginning(ListenerConfig listener) {
+        boolean http =
+                listener.webSocket() != null || listener.protocol().equals(ListenerConfig.ADMIN);
+        return http ? "HTTP" : listener.protocol();
+    }
+
+    /** 0 if it is not known. */
+    private int number(ListenerConfig listener) {
+        int port = port(listener);
+        return port == -1 ? USUAL_PORTS.getOrDefault(listener.protocol(), 0) : port;
+    }
+
+    private List<ListenerConfig> written() {
+        return configured.listeners().values().stream()
+                .sorted(comparing(ListenerConfig::name))
+                .toList();
+    }
+
+    private ListenerSettings settings(ListenerConfig listener) {
+        ListenerConfig.Advertised advertised = listener.advertised();
+        ListenerConfig.Tls tls = listener.enabled() ? listener.tls() : null;
+        return new ListenerSettings(
+                listener.enabled() ? listener.bind() : List.of(),
+                port(listener),
+                tls == null
+                        ? null
+                        : new ListenerSettings.Tls(
+                                new TlsFiles(options.home(), listener.name(), tls),
+                                tls.requireClientCertificate()),
+                listener.maxConnections(),
+                advertised == null ? null : advertised.host(),
+                advertised == null ? 0 : advertised.port(),
+                webSocket(listener),
+                proxies(listener.proxies()));
+    }
+
+    private int port(ListenerConfig listener) {
+        int usual = options.ephemeral() ? 0 : -1;
+        return options.ports()
+                .getOrDefault(listener.name(), listener.port() == 0 ? usual : listener.port());
+    }
+
+    private @Nullable WebSocket webSocket(ListenerConfig listener) {
+        ListenerConfig.WebSocket written = listener.webSocket();
+        if (written == null) {
+            return null;
+        }
+        WebSocket.Mode beside =
+                written.asked() ? WebSocket.Mode.BESIDE_HTTP : WebSocket.Mode.WHERE_MQTT_IS;
+        return new WebSocket(
+                listener.protocol().equals(ListenerConfig.ADMIN) ? beside : WebSocket.Mode.ONLY,
+                written.path(),
+                written.origins(),
+                options.config().anonymous()); // that of the start is the one in force
+    }
+
+    private static @Nullable Proxies proxies(List<String> from) {
+        if (from.isEmpty()) {
+            return null;
+        }
+        List<HostRange> ranges =
+                from.stream().map(it -> Objects.requireNonNull(HostRange.parse(it))).toList();
+        return new Proxies(
+                from, peer -> ranges.stream().anyMatch(it -> it.contains(peer.getHostAddress())));
+    }
+}

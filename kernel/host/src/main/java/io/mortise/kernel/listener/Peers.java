@@ -1,0 +1,29 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.listener;
+
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetSocketAddress;
+
+/** Who is at the other end of a connection: the socket's peer, or the client that a proxy named. */
+final class Peers {
+    private static final AttributeKey<InetSocketAddress> CLIENT =
+            AttributeKey.valueOf(Peers.class, "client");
+
+    private Peers() {}
+
+    static void proxied(Channel channel, InetSocketAddress client) {
+        channel.attr(CLIENT).set(client);
+    }
+
+    /** Null if the socket was reset before anybody asked. */
+    static @Nullable InetSocketAddress of(Channel channel) {
+        return channel.hasAttr(CLIENT)
+                ? channel.attr(CLIENT).get()
+                : (InetSocketAddress) channel.remoteAddress();
+    }
+}

@@ -1,0 +1,85 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.listener;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.haproxy.HAProxyMessage;
+import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
+import io.netty.handler.codec.haproxy.HAProxyProxiedProtocol;
+import io.netty.util.ReferenceCountUtil;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+
+/**
+ * Takes the header of the PROXY protocol, version 1 or 2, off the front of a connection and notes
+ * the client that it names. A header that names none, as that of a health check, leaves the proxy
+ * as the peer. A connection without a header is closed: the specification forbids guessing.
+ */
+final class ProxyHeader extends ChannelInboundHandlerAdapter {
+    private final Runnable next;
+    private boolean failed;
+
+    private ProxyHeader(Runnable next) {
+        this.next = next;
+    }
+
+    /**
+     * @param next adds the handlers for what follows the header
+     */
+    static void await(Channel channel, Runnable next) {
+        channel.pipeline().addLast(new Decoder(), new ProxyHeader(next));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        try {
+            if (failed) {
+                return;
+            }
+            var header = (HAProxyMessage) message;
+            HAProxyProxiedProtocol protocol = header.proxiedProtocol();
+            if (protocol == HAProxyProxiedProtocol.TCP4
+                    || protocol == HAProxyProxiedProtocol.TCP6) {
+                InetAddress client = InetAddress.ofLiteral(header.sourceAddress());
+                Peers.proxied(ctx.channel(), new InetSocketAddress(client, header.sourcePort()));
+            }
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+        next.run();
+        ctx.fireChannelActive();
+        ctx.pipeline().remove(this); // the decoder removes itself, and passes on what it has left
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (!failed) {
+            failed = true;
+            Closings.tell(ctx.channel(), "no PROXY header: " + cause.getMessage());
+            ctx.close();
+        }
+    }
+
+    /** Does not wait for a whole line from a client that speaks something else. */
+    private static final class Decoder extends HAProxyMessageDecoder {
+        private boolean begun;
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+            ByteBuf bytes = (ByteBuf) message;
+            if (!begun && bytes.isReadable()) {
+                byte first = bytes.getByte(bytes.readerIndex());
+                if (first != 'P' && first != '\r') {
+                    bytes.release();
+                    throw new IllegalArgumentException("the connection begins otherwise");
+                }
+                begun = true;
+            }
+            super.channelRead(ctx, message);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.listener;
+
+import static io.netty.handler.codec.http.HttpResponseStatus.FORBIDDEN;
+import static io.netty.handler.codec.http.HttpResponseStatus.SERVICE_UNAVAILABLE;
+
+import io.mortise.kernel.listener.ListenerSettings.WebSocket;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Takes a connection that asks for MQTT over WebSocket from the plugin that speaks HTTP with it,
+ * and moves it to the plugin of MQTT. Nothing of the first stays with the connection.
+ */
+final class WebSocketHandOver {
+    private static final String MQTT = "mqtt";
+
+    private final Claim host;
+    private final AcceptedConnection connection;
+    private final Channel channel;
+
+    WebSocketHandOver(Claim host, AcceptedConnection connection) {
+        this.host = host;
+        this.connection = connection;
+        this.channel = connection.channel();
+    }
+
+    /** As {@link io.mortise.spi.protocol.Connection#upgradeToWebSocket}. */
+    boolean run(String target, Iterable<Map.Entry<String, String>> headers) {
+        var request = new WebSocketRequest(channel, target, new DefaultHttpHeaders());
+        WebSocket settings = host.settings().webSocket();
+        if (settings == null || host.settings().webSocketOnly() || !request.isFor(settings)) {
+            return false;
+        }
+        headers.forEach(header -> request.headers().add(header.getKey(), header.getValue()));
+        channel.config().setAutoRead(false);
+        ChannelHandlerContext waiting = replaceHandlers();
+        if (request.check(host.name(), settings)) {
+            handOver(request, settings, waiting);
+        }
+        return true;
+    }
+
+    /** From the last to the first, so that what each has kept reaches none of the others. */
+    private ChannelHandlerContext replaceHandlers() {
+        ChannelPipeline pipeline = channel.pipeline();
+        List<ChannelHandler> handlers = List.copyOf(pipeline.toMap().values());
+        var held = new HeldBytes();
+        pipeline.addLast(held);
+        for (ChannelHandler handler : handlers.reversed()) {
+            if (handler instanceof LingeringClose
+                    || handler instanceof TlsFailures
+                    || handler instanceof ProtocolChoice) {
+                break;
+            }
+            pipeline.remove(handler);
+        }
+        return pipeline.context(held);
+    }
+
+    private void handOver(
+            WebSocketRequest request, WebSocket settings, ChannelHandlerContext waiting) {
+        List<Claim> claims = host.plugin().listeners().claimsOf(MQTT);
+        Claim guest = claims.stream().filter(it -> it.name().equals(MQTT)).findFirst().orElse(null);
+        if (guest == null) {
+            WebSocketRequest.refuse(channel, SERVICE_UNAVAILABLE, "no plugin speaks MQTT just now");
+        } else if (settings.mode() == WebSocket.Mode.WHERE_MQTT_IS
+                && claims.stream().noneMatch(it -> wouldLetIn(it, request))) {
+            WebSocketRequest.refuse(
+                    channel,
+                    FORBIDDEN,
+                    "no MQTT listener is open to this client, and so this path is not: to open it,"
+                            + " set listeners."
+                            + host.name()
+                            + ".websocket to true");
+        } else if (!guest.count(channel)) {
+            WebSocketRequest.refuse(
+                    channel, SERVICE_UNAVAILABLE, "the broker takes no more MQTT clients just now");
+        } else {
+            // Nothing may be left to write when the channel changes its loop.
+            request.accept()
+                    .addListener(
+                            written -> {
+                                if (written.isSuccess()) {
+                                    move(guest, waiting);
+                                } else {
+                                    channel.close();
+                                }
+                            });
+        }
+    }
+
+    /** Whether this connection is no more open than those of a listener of MQTT. */
+    private boolean wouldLetIn(Claim listener, WebSocketRequest request) {
+        Port port = listener.port();
+        if (port == null
+                || port.settings().requiresClientCertificate()
+                || (port.entrance().encrypted() && !connection.encrypted())
+                || !port.entrance().admits(channel)) {
+            return false;
+        }
+        InetAddress reached = ((InetSocketAddress) channel.localAddress()).getAddress();
+        boolean local =
+                connection.remote().getAddress().isLoopbackAddress()
+                        && !request.forwardedFromAfar();
+        return port.addresses().stream()
+                .map(InetSocketAddress::getAddress)
+                .anyMatch(
+                        bound ->
+                                bound.isLoopbackAddress()
+                                        ? local
+                                        : bound.isAnyLocalAddress() || bound.equals(reached));
+    }
+
+    private void move(Claim guest, ChannelHandlerContext waiting) {
+        connection.leave();
+        host.plugin().disown(channel);
+        guest.move(
+                waiting,
+                () -> {
+                    channel.pipeline().addLast(new WebSocketFrames());
+                    guest.open(connection.arrival().again(guest.expect(channel)));
+                });
+    }
+}

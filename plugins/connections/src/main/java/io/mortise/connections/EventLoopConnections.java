@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connections;
 
+import io.mortise.spi.plugin.Metrics.Counter;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -33,6 +34,8 @@ public abstract class EventLoopConnections<C extends OpenConnection> {
     private List<OpenConnection> writing = new ArrayList<>();
     private List<OpenConnection> flushing = new ArrayList<>();
     private boolean flushScheduled;
+    private long receivedBytes;
+    private long sentBytes;
     private @Nullable Future<?> ticking;
 
     protected EventLoopConnections(EventLoop executor) {
@@ -87,6 +90,29 @@ public abstract class EventLoopConnections<C extends OpenConnection> {
     /** Ends the connections of users who must show again who they are. */
     public final void revoke(Set<Principal> principals) {
         forEach(connection -> connection.revoke(principals));
+    }
+
+    /** Counts bytes that were read from a client. */
+    public final void countReceived(int bytes) {
+        receivedBytes += bytes;
+    }
+
+    final void countSent(int bytes) {
+        sentBytes += bytes;
+    }
+
+    /** Passes on the bytes that were counted since the last call. */
+    protected final void publishBytes(Counter received, Counter sent) {
+        receivedBytes = publish(receivedBytes, received);
+        sentBytes = publish(sentBytes, sent);
+    }
+
+    /** Passes a count on, and answers what is left of it: 0. */
+    protected static long publish(long count, Counter counter) {
+        if (count > 0) {
+            counter.add(count);
+        }
+        return 0;
     }
 
     /** Passes on what was counted: at each turn's end, and with each tick. */

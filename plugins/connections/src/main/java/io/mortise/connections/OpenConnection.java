@@ -50,7 +50,7 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
     protected OpenConnection(Connection connection, EventLoopConnections<?> loop) {
         this.connection = connection;
         this.loop = loop;
-        this.outbox = new Outbox(connection.channel(), this);
+        this.outbox = new Outbox(connection.channel(), this, loop);
     }
 
     /** The broker's side of it. */

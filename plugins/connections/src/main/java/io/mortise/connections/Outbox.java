@@ -22,14 +22,16 @@ public final class Outbox {
 
     private final Channel channel;
     private final OpenConnection connection;
+    private final EventLoopConnections<?> loop;
     private @Nullable ByteBuf open;
     private int expectedBytes = LEAST_BYTES;
     private long sentBytes;
     private long writes;
 
-    Outbox(Channel channel, OpenConnection connection) {
+    Outbox(Channel channel, OpenConnection connection, EventLoopConnections<?> loop) {
         this.channel = channel;
         this.connection = connection;
+        this.loop = loop;
     }
 
     /** The buffer to append {@code bytes} to, at once. */
@@ -54,7 +56,7 @@ public final class Outbox {
      */
     public void append(ByteBuf bytes) {
         passOn();
-        sentBytes += bytes.readableBytes();
+        count(bytes);
         channel.write(bytes, channel.voidPromise());
         connection.endTurnLater();
     }
@@ -89,6 +91,9 @@ public final class Outbox {
     public void finish() {
         ByteBuf last = open;
         open = null;
+        if (last != null) {
+            count(last);
+        }
         channel.writeAndFlush(last == null ? Unpooled.EMPTY_BUFFER : last)
                 .addListener(ChannelFutureListener.CLOSE);
     }
@@ -101,6 +106,11 @@ public final class Outbox {
         }
     }
 
+    private void count(ByteBuf written) {
+        sentBytes += written.readableBytes();
+        loop.countSent(written.readableBytes());
+    }
+
     private void passOn() {
         ByteBuf buffer = open;
         if (buffer == null) {
@@ -109,7 +119,7 @@ public final class Outbox {
         open = null;
         int written = Integer.highestOneBit(Math.max(1, buffer.readableBytes())) << 1;
         expectedBytes = Math.clamp(written, LEAST_BYTES, MOST_BYTES);
-        sentBytes += buffer.readableBytes();
+        count(buffer);
         channel.write(buffer, channel.voidPromise());
     }
 }

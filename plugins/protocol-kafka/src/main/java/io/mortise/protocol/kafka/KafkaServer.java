@@ -13,6 +13,7 @@ import io.mortise.protocol.kafka.handler.Services;
 import io.mortise.protocol.kafka.session.ApiTable;
 import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.protocol.kafka.session.KafkaConnection;
+import io.mortise.protocol.kafka.session.Traffic;
 import io.mortise.protocol.kafka.session.WarmUp;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
@@ -60,6 +61,7 @@ final class KafkaServer implements Protocol, ConsumerGroups {
     private final GroupCoordinators groups;
     private final GroupListing listing;
     private final ApiTable apis;
+    private final Traffic traffic;
     private final Set<KafkaConnection> connections = ConcurrentHashMap.newKeySet();
     private final Registration listener;
     private final Registration revocations;
@@ -91,6 +93,8 @@ final class KafkaServer implements Protocol, ConsumerGroups {
                         Math.toIntExact(
                                 config.integer("max.incremental.fetch.session.cache.slots")));
         this.apis = Handlers.table(services, sessions, groups);
+        this.traffic = Traffic.in(context.metrics());
+        context.metrics().gauge("mortise_kafka_connections", "Open connections", connections::size);
         this.listener =
                 context.listen(
                         new ListenerSpec(
@@ -120,7 +124,8 @@ final class KafkaServer implements Protocol, ConsumerGroups {
                 new KafkaConnection(
                         accepted,
                         apis,
-                        new Identity(context.broker().security(), accepted.remote()));
+                        new Identity(context.broker().security(), accepted.remote()),
+                        traffic);
         connections.add(connection);
         accepted.channel().closeFuture().addListener(closed -> connections.remove(connection));
         accepted.channel()

@@ -44,6 +44,7 @@ final class MqttServer implements Protocol {
     /** Takes an accepted connection, on its event loop. */
     void accept(Connection connection) {
         LoopHandlers handlers = loops.accept(connection);
+        counters.openedConnections().add(1);
         connection.channel().pipeline().addLast(new MqttChannelHandler(handlers, connection));
     }
 

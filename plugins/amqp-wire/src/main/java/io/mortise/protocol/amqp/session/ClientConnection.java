@@ -379,6 +379,7 @@ public final class ClientConnection extends OpenConnection {
     /** Something came. */
     public void touch(int bytes) {
         receivedBytes += bytes;
+        loop.countReceived(bytes);
         reads++;
         secondsSinceRead = 0;
     }

@@ -21,8 +21,8 @@ public final class ConnectionLoop extends EventLoopConnections<ClientConnection>
     private final List<Consumer<Traffic>> counted = new ArrayList<>();
     private final PayloadDecoder decoder = new PayloadDecoder();
     private boolean lowOnDisk;
-    private int publishes;
-    private int deliveries;
+    private long publishes;
+    private long deliveries;
 
     public ConnectionLoop(
             EventLoop executor, Counters counters, Usage usage, Clock clock, Traffic traffic) {
@@ -93,13 +93,8 @@ public final class ConnectionLoop extends EventLoopConnections<ClientConnection>
             counted.get(i).accept(traffic);
         }
         counted.clear();
-        if (publishes > 0) {
-            counters.publishes().add(publishes);
-            publishes = 0;
-        }
-        if (deliveries > 0) {
-            counters.deliveries().add(deliveries);
-            deliveries = 0;
-        }
+        publishes = publish(publishes, counters.publishes());
+        deliveries = publish(deliveries, counters.deliveries());
+        publishBytes(counters.receivedBytes(), counters.sentBytes());
     }
 }

@@ -11,6 +11,8 @@ import io.mortise.spi.plugin.Metrics.Counter;
  *
  * @param publishes messages taken from clients
  * @param deliveries messages written to clients
+ * @param receivedBytes bytes read from clients
+ * @param sentBytes bytes written to clients
  * @param returns messages sent back, because no queue was there for them
  * @param refusedLogins clients that were not let in
  * @param channelErrors channels closed over what the client did
@@ -21,6 +23,8 @@ import io.mortise.spi.plugin.Metrics.Counter;
 public record Counters(
         Counter publishes,
         Counter deliveries,
+        Counter receivedBytes,
+        Counter sentBytes,
         Counter returns,
         Counter refusedLogins,
         Counter channelErrors,
@@ -33,6 +37,8 @@ public record Counters(
         return new Counters(
                 counter(metrics, "publishes", "Messages taken from clients"),
                 counter(metrics, "deliveries", "Messages written to clients"),
+                counter(metrics, "received_bytes", "Bytes read from clients"),
+                counter(metrics, "sent_bytes", "Bytes written to clients"),
                 counter(metrics, "returns", "Messages sent back as unroutable"),
                 counter(metrics, "logins_refused", "Clients that were not let in"),
                 counter(metrics, "channel_errors", "Channels closed over what a client did"),

@@ -26,10 +26,13 @@ public final class ResponseFrame {
 
     private final List<ReferenceCounted> parts;
     private final List<FetchedBatches> leases;
+    private final int sizeInBytes;
 
-    private ResponseFrame(List<ReferenceCounted> parts, List<FetchedBatches> leases) {
+    private ResponseFrame(
+            List<ReferenceCounted> parts, List<FetchedBatches> leases, int sizeInBytes) {
         this.parts = parts;
         this.leases = leases;
+        this.sizeInBytes = sizeInBytes;
     }
 
     /**
@@ -53,7 +56,7 @@ public final class ResponseFrame {
         }
         ByteBufWritable writable = new ByteBufWritable(buffer);
         body.write(writable, cache, version);
-        return splice(buffer, writable.splices());
+        return splice(buffer, writable.splices(), LENGTH_BYTES + length);
     }
 
     private static int recordBytes(ApiMessage body) {
@@ -69,9 +72,10 @@ public final class ResponseFrame {
         return bytes;
     }
 
-    private static ResponseFrame splice(ByteBuf buffer, List<ByteBufWritable.Splice> splices) {
+    private static ResponseFrame splice(
+            ByteBuf buffer, List<ByteBufWritable.Splice> splices, int sizeInBytes) {
         if (splices.isEmpty()) {
-            return new ResponseFrame(List.of(buffer), List.of());
+            return new ResponseFrame(List.of(buffer), List.of(), sizeInBytes);
         }
         List<ReferenceCounted> parts = new ArrayList<>(2 * splices.size() + 1);
         List<FetchedBatches> leases = new ArrayList<>(splices.size());
@@ -88,7 +92,12 @@ public final class ResponseFrame {
         } else {
             buffer.release();
         }
-        return new ResponseFrame(parts, leases);
+        return new ResponseFrame(parts, leases, sizeInBytes);
+    }
+
+    /** All of it, as it goes to the socket. */
+    public int sizeInBytes() {
+        return sizeInBytes;
     }
 
     /**

@@ -271,12 +271,15 @@ final class FetchOperation {
             askAgain();
         }
         FetchResponseData response = new FetchResponseData();
+        long offsets = 0;
         for (int i = 0; i < targets.size(); i++) {
             FetchSlot slot = targets.slot(i);
             if (whole || slot.isNews()) {
+                offsets += slot.offsetsFound();
                 slot.answer(response);
             }
         }
+        connection.traffic().deliveries().add(offsets);
         targets.beginAt(afterRecords);
         targets.forgetAnswers();
         if (session != null) {

@@ -162,6 +162,11 @@ final class FetchSlot {
         recordsEnd = end;
     }
 
+    /** How many offsets the records that were found span, from the one that was asked for. */
+    long offsetsFound() {
+        return records == null ? 0 : recordsEnd - fetchOffset;
+    }
+
     void releaseRecords() {
         RecordSlices held = records;
         records = null;

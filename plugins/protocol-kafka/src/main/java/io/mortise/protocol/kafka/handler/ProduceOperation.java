@@ -14,6 +14,7 @@ import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Placement;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.security.Operation;
 import io.netty.buffer.Unpooled;
 
@@ -58,6 +59,8 @@ final class ProduceOperation implements Runnable {
 
     /** What is being appended, and what its producer hears of that. */
     private ByteBuffer batch = NOTHING;
+
+    private int batchRecords;
 
     private PartitionProduceResponse answer = NO_ANSWER;
     private int pending = 1;
@@ -150,6 +153,7 @@ final class ProduceOperation implements Runnable {
                     fault == null ? null : fault.message());
         }
         batch = bytes;
+        batchRecords = BatchHeader.recordCount(bytes, bytes.position());
         return append(known, asked);
     }
 
@@ -189,6 +193,7 @@ final class ProduceOperation implements Runnable {
                     .setLogAppendTimeMs(placement.logAppendTimeMillis());
             topicResponse.partitionResponses().add(answer);
             pending += asked == AckLevel.SEQUENCED ? 0 : 1;
+            connection.traffic().publishes().add(batchRecords);
             return true;
         }
         if (refusal.reason() == Reason.BUSY) {

@@ -50,6 +50,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final Connection connection;
     private final ApiTable apis;
     private final Identity identity;
+    private final Traffic traffic;
     private final Deque<ByteBuf> backlog = new ArrayDeque<>();
     private final Deque<Request<?>> waiting = new ArrayDeque<>();
     private final Runnable flush = this::flush;
@@ -62,15 +63,22 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private @Nullable RequestHeader lastHeader;
 
     /** Of an accepted connection. */
-    public KafkaConnection(Connection connection, ApiTable apis, Identity identity) {
+    public KafkaConnection(
+            Connection connection, ApiTable apis, Identity identity, Traffic traffic) {
         this.connection = connection;
         this.apis = apis;
         this.identity = identity;
+        this.traffic = traffic;
     }
 
     /** Who the client is. */
     public Identity identity() {
         return identity;
+    }
+
+    /** The plugin's counters. */
+    public Traffic traffic() {
+        return traffic;
     }
 
     /** What the kernel knows of it. */
@@ -154,6 +162,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf frame = (ByteBuf) message;
+        traffic.receivedBytes().add(Integer.BYTES + frame.readableBytes()); // with its length
         if (closed || !ctx.channel().isActive()) {
             frame.release();
         } else if (stalls > 0 || !backlog.isEmpty()) {
@@ -275,6 +284,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
             waitingBytes -= first.frameBytes();
             ResponseFrame response = first.takeResponse();
             if (response != null) {
+                traffic.sentBytes().add(response.sizeInBytes());
                 response.write(connection.channel());
                 wrote = true;
             }
@@ -291,6 +301,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     /** Writes bytes that are no response of an API. Takes them. */
     void writeRaw(ByteBuf bytes) {
+        traffic.sentBytes().add(bytes.readableBytes());
         connection.channel().writeAndFlush(bytes);
     }
 

@@ -43,7 +43,7 @@ final class DeliveryHandler {
             encoder.writeHead(outbox.reserve(length - payloadLength), delivery);
             outbox.append(payload.retainedSlice());
         }
-        connection.loop().countDelivery();
+        connection.loop().countDelivery(payloadLength);
         return true;
     }
 

@@ -61,6 +61,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
+        handlers.loop.countReceived(in.readableBytes());
         try {
             if (connection.state() != State.CLOSED) {
                 connection.touch();
@@ -117,6 +118,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void frame(ByteBuf in, int length) {
+        handlers.loop.countReceivedPacket();
         boolean isConnect = in.getByte(in.readerIndex()) == PacketType.CONNECT.firstByte();
         if (connection.state() == State.NEW && !isConnect) {
             connection.fault(ReasonCode.PROTOCOL_ERROR, "no CONNECT"); // [MQTT-3.1.0-1]
@@ -179,6 +181,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
     private void ping(Ping ping) {
         if (ping == Ping.REQUEST) {
             PacketEncoder.ping(connection.outbox().reserve(2), Ping.RESPONSE);
+            handlers.loop.countSentPacket();
         } else {
             unexpected("PINGRESP from a client");
         }

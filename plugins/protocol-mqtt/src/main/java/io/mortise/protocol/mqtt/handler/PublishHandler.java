@@ -34,7 +34,7 @@ final class PublishHandler {
                     "more than " + settings.receiveMaximum() + " publishes without an answer");
             return;
         }
-        connection.loop().countPublish();
+        connection.loop().countPublish(packet.payloadLength());
         publish(connection, packet);
     }
 

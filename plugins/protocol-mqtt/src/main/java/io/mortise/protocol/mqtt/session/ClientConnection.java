@@ -178,6 +178,7 @@ public final class ClientConnection extends OpenConnection {
     /** Appends a packet that is not sent per message. */
     public void send(Packet packet) {
         PacketEncoder.encode(outbox().reserve(32), version, packet);
+        loop.countSentPacket();
     }
 
     /** Answers a publish, with the text if the client wants to know and has room for it. */
@@ -185,6 +186,7 @@ public final class ClientConnection extends OpenConnection {
             PacketType type, int packetId, ReasonCode reason, @Nullable String text) {
         if (text == null || !version.isV5() || !problemInformation) {
             PacketEncoder.acknowledgement(outbox().reserve(5), version, type, packetId, reason);
+            loop.countSentPacket();
             return;
         }
         Properties properties = reasonString(text);

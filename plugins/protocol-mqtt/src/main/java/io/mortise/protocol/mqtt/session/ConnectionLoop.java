@@ -10,8 +10,12 @@ import io.netty.channel.EventLoop;
 public final class ConnectionLoop extends EventLoopConnections<ClientConnection> {
     private final Counters counters;
     private final PacketDecoder decoder = new PacketDecoder();
-    private int publishes;
-    private int deliveries;
+    private long publishes;
+    private long deliveries;
+    private long receivedPackets;
+    private long sentPackets;
+    private long receivedPayloadBytes;
+    private long sentPayloadBytes;
 
     public ConnectionLoop(EventLoop executor, Counters counters) {
         super(executor);
@@ -29,24 +33,36 @@ public final class ConnectionLoop extends EventLoopConnections<ClientConnection>
     }
 
     /** Counts a PUBLISH taken. */
-    public void countPublish() {
+    public void countPublish(int payloadBytes) {
         publishes++;
+        receivedPayloadBytes += payloadBytes;
     }
 
     /** Counts a PUBLISH written. */
-    public void countDelivery() {
+    public void countDelivery(int payloadBytes) {
         deliveries++;
+        sentPackets++;
+        sentPayloadBytes += payloadBytes;
+    }
+
+    /** Counts a packet of any type that was read. */
+    public void countReceivedPacket() {
+        receivedPackets++;
+    }
+
+    /** Counts a packet written that is no PUBLISH. */
+    public void countSentPacket() {
+        sentPackets++;
     }
 
     @Override
     public void publishCounts() {
-        if (publishes > 0) {
-            counters.publishes().add(publishes);
-            publishes = 0;
-        }
-        if (deliveries > 0) {
-            counters.deliveries().add(deliveries);
-            deliveries = 0;
-        }
+        publishes = publish(publishes, counters.publishes());
+        deliveries = publish(deliveries, counters.deliveries());
+        publishBytes(counters.receivedBytes(), counters.sentBytes());
+        receivedPackets = publish(receivedPackets, counters.receivedPackets());
+        sentPackets = publish(sentPackets, counters.sentPackets());
+        receivedPayloadBytes = publish(receivedPayloadBytes, counters.receivedPayloadBytes());
+        sentPayloadBytes = publish(sentPayloadBytes, counters.sentPayloadBytes());
     }
 }

@@ -11,6 +11,13 @@ import io.mortise.spi.plugin.Metrics.Counter;
  *
  * @param publishes PUBLISH packets taken from clients
  * @param deliveries PUBLISH packets written to clients
+ * @param receivedBytes bytes read from clients
+ * @param sentBytes bytes written to clients
+ * @param receivedPackets packets of every type read from clients
+ * @param sentPackets packets of every type written to clients
+ * @param receivedPayloadBytes payloads of the publishes
+ * @param sentPayloadBytes payloads of the deliveries
+ * @param openedConnections connections accepted
  * @param refusedPublishes publishes that the broker refused
  * @param refusedConnects CONNECTs answered with an error
  * @param malformed connections closed over what the client sent
@@ -22,6 +29,13 @@ import io.mortise.spi.plugin.Metrics.Counter;
 public record Counters(
         Counter publishes,
         Counter deliveries,
+        Counter receivedBytes,
+        Counter sentBytes,
+        Counter receivedPackets,
+        Counter sentPackets,
+        Counter receivedPayloadBytes,
+        Counter sentPayloadBytes,
+        Counter openedConnections,
         Counter refusedPublishes,
         Counter refusedConnects,
         Counter malformed,
@@ -35,6 +49,13 @@ public record Counters(
         return new Counters(
                 counter(metrics, "publishes", "PUBLISH packets taken from clients"),
                 counter(metrics, "deliveries", "PUBLISH packets written to clients"),
+                counter(metrics, "received_bytes", "Bytes read from clients"),
+                counter(metrics, "sent_bytes", "Bytes written to clients"),
+                counter(metrics, "received_packets", "Packets of every type read from clients"),
+                counter(metrics, "sent_packets", "Packets of every type written to clients"),
+                counter(metrics, "received_payload_bytes", "Payloads of the publishes"),
+                counter(metrics, "sent_payload_bytes", "Payloads of the deliveries"),
+                counter(metrics, "connections_opened", "Connections accepted"),
                 counter(metrics, "publishes_refused", "Publishes that the broker refused"),
                 counter(metrics, "connects_refused", "CONNECTs answered with an error"),
                 counter(metrics, "connections_faulty", "Connections closed for faulty packets"),

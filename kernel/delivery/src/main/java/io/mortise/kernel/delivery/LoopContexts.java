@@ -12,6 +12,7 @@ import io.netty.channel.EventLoop;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * The contexts of all loops that have clients. One is made with the first client of a tenant on a
@@ -73,12 +74,25 @@ public final class LoopContexts {
         }
     }
 
-    private void deliverUnstored(TenantId tenant, ByteBuf single) {
+    /**
+     * Hands a message that is in no log to every loop of a tenant. Any thread.
+     *
+     * @param single as {@link SingleMessage} encodes, on the heap, shared, not changed again
+     */
+    public void deliverUnstored(TenantId tenant, ByteBuf single) {
         contexts.forEach(
                 (key, context) -> {
                     if (key.tenant().equals(tenant)) {
-                        key.loop().execute(() -> context.delivery.deliverUnstored(single));
+                        deliverUnstored(key.loop(), context, single);
                     }
                 });
+    }
+
+    private static void deliverUnstored(Executor loop, LoopContext context, ByteBuf single) {
+        try {
+            loop.execute(() -> context.delivery.deliverUnstored(single));
+        } catch (RejectedExecutionException gone) {
+            // Its plugin has stopped, and its subscribers with it; those of other loops are served.
+        }
     }
 }

@@ -23,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Why a client may not publish to an address: asked with each publish, and ahead for a will. */
 public final class PublishRules {
+    /** What addresses begin with that only the broker publishes to. */
+    public static final String OF_THE_BROKER = "$SYS/broker/";
+
+    /** Where mosquitto's bridges say on the other broker whether they are connected. */
+    private static final String OF_BRIDGES = OF_THE_BROKER + "connection/";
+
     private PublishRules() {}
 
     /** The refusal that publishing {@code message} would meet now, or null. */
@@ -75,9 +81,19 @@ public final class PublishRules {
         };
     }
 
-    /** An acknowledgement would promise that it is kept for those who are not here now. */
+    /**
+     * An acknowledgement would promise that it is kept for those who are not here now. Bridges get
+     * one all the same: they tell their state at QoS 1, also in their will, or do not connect.
+     */
     static @Nullable Refusal unstored(Message message) {
-        return message.qos() == 0
+        String address = message.address().toString();
+        boolean ofBridge = address.startsWith(OF_BRIDGES);
+        if (address.startsWith(OF_THE_BROKER) && !ofBridge) {
+            return new Refusal(
+                    Reason.NOT_AUTHORIZED,
+                    address + ": only the broker publishes to " + OF_THE_BROKER + "#");
+        }
+        return message.qos() <= (ofBridge ? 1 : 0)
                 ? null
                 : new Refusal(
                         Reason.INVALID_REQUEST,

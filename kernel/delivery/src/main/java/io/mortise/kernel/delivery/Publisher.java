@@ -211,12 +211,19 @@ public final class Publisher {
             turn.loop().execute(() -> publish.refuse(refusal));
             return;
         }
-        unstored.deliver(SingleMessage.encode(publish.message(), services.clock().wallMillis()));
+        unstored.deliver(
+                SingleMessage.encode(unretained(publish.message()), services.clock().wallMillis()));
         publish.message().payload().release();
         PublishCallback callback = publish.callback();
         if (callback != null) {
             turn.loop().execute(() -> callback.completed(null));
         }
+    }
+
+    /** Subscribers are not told that a message is retained which is not. */
+    private static Message unretained(Message it) {
+        return new Message(
+                it.address(), it.payload(), it.headers(), it.qos(), false, it.expirySeconds());
     }
 
     /** A topic is known now, or will not be: goes on with what waited for it. */

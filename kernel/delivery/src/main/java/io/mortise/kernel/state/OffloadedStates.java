@@ -130,6 +130,12 @@ final class OffloadedStates<V> {
             index.clear(shard.index);
             return partition.logStartOffset();
         }
+        shard.lock.lock();
+        try {
+            System.arraycopy(at.tallies(), 0, shard.tallies, 0, StateLog.TALLIES);
+        } finally {
+            shard.lock.unlock();
+        }
         for (String key : index.awake(shard.index)) {
             with(shard, key, state -> state);
         }
@@ -258,7 +264,9 @@ final class OffloadedStates<V> {
             this.changes = index.new Changes(shard.index);
             this.writes = shelf.writes;
             long now = services.clock().wallMillis();
-            this.at = new StateIndex.Checkpoint(partition.topic().id(), shard.epoch, end, now);
+            this.at =
+                    new StateIndex.Checkpoint(
+                            partition.topic().id(), shard.epoch, end, now, shard.tallies.clone());
             shelf.dirty = new HashMap<>();
             before.forEach(this::add);
         }

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
 import java.util.List;
 
 /** What the events of a {@link StateLog} make of the states in memory, replayed or new. */
@@ -26,7 +27,9 @@ final class ShardStates<V> {
         if (sleeping != null) {
             sleeping.changing(shard, key, before);
         }
+        tally(shard, before, -1);
         V state = codec.apply(key, before, event);
+        tally(shard, state, 1);
         if (state == null) {
             shard.states.remove(key);
             return;
@@ -53,7 +56,15 @@ final class ShardStates<V> {
         if (sleeping != null) {
             sleeping.changing(shard, key, shard.states.get(key));
         }
-        codec.apply(key, shard.states.remove(key), null);
+        V removed = shard.states.remove(key);
+        tally(shard, removed, -1);
+        codec.apply(key, removed, null);
+    }
+
+    private void tally(Shard<V> shard, @Nullable V state, int sign) {
+        if (state != null) {
+            codec.tally(state, sign, shard.tallies);
+        }
     }
 
     /** Takes all of a shard away. */
@@ -65,6 +76,7 @@ final class ShardStates<V> {
             }
             shard.unfolded.clear();
             shard.fading.clear();
+            Arrays.fill(shard.tallies, 0);
             if (sleeping != null) {
                 sleeping.cleared(shard);
             }

@@ -48,6 +48,15 @@ public interface StateCodec<V> {
         return Long.MAX_VALUE;
     }
 
+    /**
+     * Adds what a state counts for to the sums of {@link StateLog#tally}. Asked before and after
+     * every event, so it is quick for states that have many.
+     *
+     * @param sign 1, or -1 to take it away
+     * @param sums {@link StateLog#TALLIES} of them; an index keeps them by their place
+     */
+    default void tally(V state, int sign, long[] sums) {}
+
     /** Whether it becomes obsolete by itself. */
     default boolean fades(V state) {
         return false;

@@ -24,14 +24,14 @@ import java.util.function.Consumer;
  * thread; everything may block.
  */
 public final class StateIndex {
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 2;
     private static final byte CHECKPOINT = 0;
     private static final byte STATE = 1;
     private static final byte AWAKE = 2;
     private static final byte DEADLINE = 3;
     private static final byte END = 4;
     private static final byte[] NOTHING = {};
-    private static final int CHECKPOINT_BYTES = 4 + 16 + 4 + 8 + 8;
+    private static final int CHECKPOINT_BYTES = 4 + 16 + 4 + 8 + 8 + 8 * StateLog.TALLIES;
     private static final int ROW_HEADER = 1 + 8 + 4;
 
     private final KeyValueSpace space;
@@ -46,8 +46,10 @@ public final class StateIndex {
      *
      * @param epoch that the log was led under
      * @param atMillis when that was
+     * @param tallies sums over the states, as {@link StateCodec#tally} makes them
      */
-    record Checkpoint(TopicId topic, int epoch, long offset, long atMillis) {}
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Checkpoint(TopicId topic, int epoch, long offset, long atMillis, long[] tallies) {}
 
     /**
      * How a state lies here.
@@ -79,7 +81,12 @@ public final class StateIndex {
             return null;
         }
         UUID topic = new UUID(in.getLong(), in.getLong());
-        return new Checkpoint(new TopicId(topic), in.getInt(), in.getLong(), in.getLong());
+        long[] tallies = new long[StateLog.TALLIES];
+        var at =
+                new Checkpoint(
+                        new TopicId(topic), in.getInt(), in.getLong(), in.getLong(), tallies);
+        in.asLongBuffer().get(tallies);
+        return at;
     }
 
     @Nullable Found get(int shard, String name) throws IOException {
@@ -197,6 +204,7 @@ public final class StateIndex {
             ByteBuffer out = ByteBuffer.allocate(CHECKPOINT_BYTES).putInt(FORMAT);
             out.putLong(topic.getMostSignificantBits()).putLong(topic.getLeastSignificantBits());
             out.putInt(at.epoch()).putLong(at.offset()).putLong(at.atMillis());
+            out.asLongBuffer().put(at.tallies());
             batch.put(key(shard, CHECKPOINT, NOTHING), out.array());
             space.write(batch);
         }

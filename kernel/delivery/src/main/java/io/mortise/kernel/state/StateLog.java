@@ -49,6 +49,9 @@ public final class StateLog<V> {
     /** How many shards there are; never changes. */
     public static final int SHARDS = 16;
 
+    /** How many sums a codec may keep over its states. */
+    public static final int TALLIES = 3;
+
     private final String name;
     private final StateCodec<V> codec;
     private final DeliveryServices services;
@@ -69,6 +72,9 @@ public final class StateLog<V> {
 
         /** Those that are in memory, by key. */
         public final Map<String, V> states = new HashMap<>();
+
+        /** Sums over its states, sleeping ones too. */
+        final long[] tallies = new long[TALLIES];
 
         /** Keys whose changes are to be written whole. */
         final Set<String> unfolded = new LinkedHashSet<>();
@@ -395,6 +401,20 @@ public final class StateLog<V> {
         if (sleeping != null) {
             sleeping.close();
         }
+    }
+
+    /** One of the sums of {@link StateCodec#tally} over all states, sleeping ones too. */
+    public long tally(int which) {
+        long sum = 0;
+        for (Shard<V> shard : shards) {
+            shard.lock.lock();
+            try {
+                sum += shard.tallies[which];
+            } finally {
+                shard.lock.unlock();
+            }
+        }
+        return sum;
     }
 
     /** How many states are in memory. */

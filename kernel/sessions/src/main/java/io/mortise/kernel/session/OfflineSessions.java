@@ -47,6 +47,7 @@ final class OfflineSessions {
     private final Deadlines deadlines;
     private final Executor background;
     private final DeliveryServices services;
+    private final SessionCounters counters;
 
     OfflineSessions(
             StateLog<StoredSession> log,
@@ -54,13 +55,15 @@ final class OfflineSessions {
             SessionOwnership slots,
             Deadlines deadlines,
             Executor background,
-            DeliveryServices services) {
+            DeliveryServices services,
+            SessionCounters counters) {
         this.log = log;
         this.contexts = contexts;
         this.slots = slots;
         this.deadlines = deadlines;
         this.background = background;
         this.services = services;
+        this.counters = counters;
     }
 
     /** What a stored session waits for. */
@@ -210,7 +213,7 @@ final class OfflineSessions {
             } else if (due.will() != null && due.willAt() <= now) {
                 publish(due.publisher(key), due.will(), refusal -> published(due, refusal));
             } else if (due.expiryAt() <= now) {
-                append(null);
+                forget();
                 release();
             } else {
                 remember(key, due);
@@ -230,8 +233,19 @@ final class OfflineSessions {
                 }
             }
             tell(key, refusal);
-            append(due.expiryAt() <= now ? null : SessionEvents.willDone());
+            if (due.expiryAt() <= now) {
+                forget();
+            } else {
+                append(SessionEvents.willDone());
+            }
             step();
+        }
+
+        private void forget() {
+            if (log.with(key, stored -> stored != null && !stored.endsWithConnection())) {
+                counters.expired.add(1);
+            }
+            append(null);
         }
 
         /** Looks again soon; who connects meanwhile finds the session as it is. */

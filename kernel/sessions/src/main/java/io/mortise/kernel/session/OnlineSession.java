@@ -66,6 +66,7 @@ final class OnlineSession
     private final Redelivery redelivery;
     private final PositionSaver saver;
     private final SharedSubscriptions shared;
+    private final SessionGauges.Connected counted;
 
     private boolean started;
     private boolean pumpScheduled;
@@ -110,6 +111,7 @@ final class OnlineSession
                         host.unsettled(),
                         resumed.subscriptions());
         this.saver = new PositionSaver(this, journal, context.delivery.services().clock());
+        this.counted = host.gauges().connected();
     }
 
     // Who it is.
@@ -251,6 +253,7 @@ final class OnlineSession
                 subscriptions.add(subscription);
             }
         }
+        countSubscriptions();
         places.takeUp();
         redelivery.takeUp(resumed);
         goOn();
@@ -274,11 +277,23 @@ final class OnlineSession
     @Override
     public void subscribe(List<Subscription> asked, SubscribeCallback callback) {
         subscribing.subscribe(asked, callback);
+        countSubscriptions();
     }
 
     @Override
     public void unsubscribe(List<AddressFilter> filters, UnsubscribeCallback callback) {
         subscribing.unsubscribe(filters, callback);
+        countSubscriptions();
+    }
+
+    /** Tells the gauges how many there are now. */
+    void countSubscriptions() {
+        counted.subscriptions(subscriptions.size(), shared.size());
+    }
+
+    /** It is not counted as connected any more. */
+    void uncount() {
+        counted.close();
     }
 
     // Delivery, live.
@@ -316,7 +331,8 @@ final class OnlineSession
         if (closed || !started || blocked()) {
             host.counters().droppedQos0.add(1);
         } else {
-            hand(record.present(0, false, false, 0, target.identifiers()));
+            boolean retainFlag = target.retainAsPublished() && record.publishedRetained();
+            hand(record.present(0, retainFlag, false, 0, target.identifiers()));
         }
     }
 
@@ -475,6 +491,7 @@ final class OnlineSession
         }
         closed = true;
         how = end;
+        uncount();
         if (reason != null) {
             receiver.closed(reason);
             if (reason.reason() == Reason.TAKEN_OVER) {

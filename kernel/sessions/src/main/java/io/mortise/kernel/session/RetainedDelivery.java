@@ -162,6 +162,13 @@ final class RetainedDelivery {
     private int load(Item item) {
         ByteBuf single = Objects.requireNonNull(item.message.single());
         view.load(single, session.context().delivery.nowMillis());
+        if (SysTopics.made(item.message)) { // changes do not wait behind it, so it may be outdated
+            RetainedMessage newest =
+                    session.retainedMessages().at(session.tenant(), view.address().toString());
+            view.load(
+                    Objects.requireNonNull(Objects.requireNonNull(newest).single()),
+                    session.context().delivery.nowMillis());
+        }
         boolean unwanted =
                 view.expired()
                         || !SubscribeRules.mayRead(

@@ -96,6 +96,11 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
         log.writer(turn).append(key, event, callback);
     }
 
+    /** How many addresses retain a message. */
+    long count() {
+        return log.tally(0);
+    }
+
     /** The partitions that retained messages are from. */
     Set<PartitionKey> partitions() {
         return Set.copyOf(places.keySet());
@@ -234,6 +239,11 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
             ByteBuf again = Unpooled.buffer();
             current.write(again);
             return again;
+        }
+
+        @Override
+        public void tally(RetainedMessage state, int sign, long[] sums) {
+            sums[0] += state.single() == null ? 0 : sign;
         }
 
         @Override

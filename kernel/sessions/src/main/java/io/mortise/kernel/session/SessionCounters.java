@@ -20,7 +20,18 @@ final class SessionCounters {
     /** Connections that another one took over. */
     final Counter takenOver;
 
+    /** Connections that got a session. */
+    final Counter opened;
+
+    /** Persistent sessions whose client stayed away for too long. */
+    final Counter expired;
+
     SessionCounters(Metrics metrics) {
+        opened = metrics.counter("mortise_session_opened_total", "Connections that got a session");
+        expired =
+                metrics.counter(
+                        "mortise_session_expired_total",
+                        "Persistent sessions whose client stayed away for too long");
         droppedQos0 =
                 metrics.counter(
                         "mortise_session_qos0_dropped_messages_total",

@@ -331,6 +331,11 @@ final class SessionEvents implements StateCodec<StoredSession> {
     }
 
     @Override
+    public void tally(StoredSession session, int sign, long[] sums) {
+        SessionGauges.tally(session, sign, sums);
+    }
+
+    @Override
     public long deadlineMillis(StoredSession session) {
         return session.disconnectedAtMillis == StoredSession.CONNECTED
                 ? Long.MAX_VALUE

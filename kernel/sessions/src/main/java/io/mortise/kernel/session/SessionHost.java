@@ -15,6 +15,8 @@ interface SessionHost {
 
     SessionCounters counters();
 
+    SessionGauges gauges();
+
     /** Publishing and reading without a session. */
     Messages messages();
 

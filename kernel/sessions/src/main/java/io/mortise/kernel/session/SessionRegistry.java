@@ -71,7 +71,9 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private final RetainedTombstones cleared;
     private final SharedGroups groups;
     private volatile boolean open;
-    private final Registration gauge;
+    private final SessionGauges gauges;
+    private final SysTopics sys;
+    private final RetainedMessages allRetained;
     private @Nullable Registration sweeps;
     private @Nullable Registration tombstones;
     private @Nullable Registration flushing;
@@ -114,18 +116,18 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         services,
                         states,
                         space == null ? null : new StateIndex(space));
-        this.gauge =
-                metrics.gauge(
-                        "mortise_session_states_in_memory",
-                        "Persistent sessions and clients with a will on the heap",
-                        log::inMemory);
         this.retained = new RetainedStore(services, states);
+        this.gauges = new SessionGauges(metrics, log, retained);
         this.marks = new ExactlyOnceMarks(services, states);
         this.contexts = new LoopContexts(services, retained, marks);
+        this.sys = new SysTopics(contexts, services.clock());
+        this.allRetained = sys.beside(retained);
         this.messages = new BrokerMessages(contexts, services.topics(), () -> open);
         this.background = new SerialExecutor(services.scheduler()::execute);
         this.deadlines = new Deadlines(services.clock().wallMillis());
-        this.offline = new OfflineSessions(log, contexts, slots, deadlines, background, services);
+        this.offline =
+                new OfflineSessions(
+                        log, contexts, slots, deadlines, background, services, counters);
         this.cleared = new RetainedTombstones(retained, services, background);
         this.unsettled = new UnsettledPositions(log, background);
         this.groups = new SharedGroups(queues, services, members, log::readable);
@@ -228,6 +230,11 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         return messages;
     }
 
+    /** Where the broker tells subscribers about itself. */
+    public SysTopics sys() {
+        return sys;
+    }
+
     /** Shows what is kept. */
     public SessionDirectory directory() {
         return new SessionDirectory(log, services.topics());
@@ -235,7 +242,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
 
     @Override
     public RetainedMessages retained() {
-        return retained;
+        return allRetained;
     }
 
     @Override
@@ -246,6 +253,11 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     @Override
     public SessionCounters counters() {
         return counters;
+    }
+
+    @Override
+    public SessionGauges gauges() {
+        return gauges;
     }
 
     @Override
@@ -292,7 +304,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         }
         unsettled.close();
         log.close();
-        gauge.close();
+        gauges.close();
     }
 
     /** One connection's claim on a session, from its wish to its end. */
@@ -374,6 +386,9 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
 
         /** Its loop ended without closing it: what can be done elsewhere is done. */
         private void abandoned() {
+            if (session != null) {
+                session.uncount();
+            }
             if (stored) {
                 handOver();
             } else {
@@ -484,6 +499,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                             journal,
                             opening.state());
             session = opened;
+            counters.opened.add(1);
             callback.completed(opened, null);
         }
 

@@ -69,6 +69,10 @@ final class SessionSubscriptions {
         }
     }
 
+    int size() {
+        return bounds.size();
+    }
+
     /** Removes all. */
     void clear() {
         bounds.values().forEach(this::release);

@@ -70,6 +70,11 @@ final class SharedSubscriptions {
         member.join(then);
     }
 
+    /** How many groups it is in. */
+    int size() {
+        return members.size();
+    }
+
     /** The client knows that it is in a group. */
     void open(AddressFilter filter) {
         Member member = member(filter);
@@ -141,6 +146,7 @@ final class SharedSubscriptions {
             joined = null;
             if (refusal != null && !left) {
                 members.remove(this);
+                session.countSubscriptions();
                 leave();
             }
             if (then != null) {

@@ -1,0 +1,94 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.delivery.LoopContexts;
+import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.PublishRules;
+import io.mortise.kernel.delivery.SingleMessage;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.Address;
+import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Message;
+import io.mortise.spi.runtime.Clock;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * What the broker tells about itself below {@code $SYS/broker/}: retained in memory beside the
+ * stored messages, and in no log. The figures are of the whole node, so only the default tenant has
+ * them. Any thread.
+ */
+public final class SysTopics {
+    private static final PartitionKey NO_LOG = new PartitionKey(new TopicId(new UUID(0, 0)), 0);
+
+    private final LoopContexts contexts;
+    private final Clock clock;
+    private final RetainedTrie trie = new RetainedTrie();
+    private long published;
+
+    SysTopics(LoopContexts contexts, Clock clock) {
+        this.contexts = contexts;
+        this.clock = clock;
+    }
+
+    /**
+     * Retains a text and sends it, at QoS 0, to who is subscribed. It is encoded once for all.
+     *
+     * @param topic below {@code $SYS/broker/}
+     */
+    public synchronized void publish(String topic, String text) {
+        String address = PublishRules.OF_THE_BROKER + topic;
+        long now = clock.wallMillis();
+        ByteBuf payload = Unpooled.wrappedBuffer(text.getBytes(UTF_8));
+        var message = new Message(Address.of(address), payload, List.of(), (byte) 0, true, -1);
+        ByteBuf single = SingleMessage.encode(message, now);
+        trie.put(address, new RetainedMessage(NO_LOG, 0, published++, now, single));
+        contexts.deliverUnstored(TenantId.DEFAULT, single);
+    }
+
+    /** Whether a message is one of these. */
+    static boolean made(RetainedMessage message) {
+        return message.partition().equals(NO_LOG);
+    }
+
+    /** These for filters that begin with {@code $SYS}, and {@code stored} for all others. */
+    RetainedMessages beside(RetainedMessages stored) {
+        return new RetainedMessages() {
+            @Override
+            public List<RetainedMessage> matching(TenantId tenant, AddressFilter filter) {
+                return ours(tenant, filter.text())
+                        ? match(filter)
+                        : stored.matching(tenant, filter);
+            }
+
+            @Override
+            public @Nullable RetainedMessage at(TenantId tenant, String address) {
+                return ours(tenant, address) ? get(address) : stored.at(tenant, address);
+            }
+        };
+    }
+
+    private static boolean ours(TenantId tenant, String text) {
+        return text.startsWith("$SYS/") && tenant.equals(TenantId.DEFAULT);
+    }
+
+    private synchronized List<RetainedMessage> match(AddressFilter filter) {
+        List<RetainedMessage> found = new ArrayList<>();
+        trie.match(filter.segments(), found);
+        return found;
+    }
+
+    private synchronized @Nullable RetainedMessage get(String address) {
+        return trie.get(address);
+    }
+}

@@ -101,6 +101,10 @@ connectors:
 #  secretDirectories: [conf/secrets]  # files below these, by default the folder secrets beside this file
 #  secretVariables: [MORTISE_SECRET_] # environment variables whose names begin so
 
+# What the broker tells about itself: see docs/administration/monitoring.md.
+monitoring:
+#  sysIntervalSeconds: 10            # how often the MQTT topics below $SYS/broker/ are brought up to date; 0: there are none
+
 # Settings of plugins, by their id; each plugin's README lists them.
 plugins:
 #  auth-builtin:

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.metrics;
 
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
 import io.mortise.kernel.metrics.BrokerMetrics.Key;
 import io.mortise.spi.Registration;
@@ -31,11 +30,18 @@ public final class MeteredScope implements Metrics, Registration {
         return new Counted(sum);
     }
 
+    /** A counter that somebody else keeps: it is read when someone looks, and only grows. */
+    void counter(String name, String help, DoubleSupplier value, String... labels) {
+        var key = new Key(name, Tags.of(labels));
+        metrics.counter(key, help, value);
+        owned.add(() -> metrics.release(key, value));
+    }
+
     @Override
     public Registration gauge(String name, String help, DoubleSupplier value, String... labels) {
         var key = new Key(name, Tags.of(labels));
-        Gauge gauge = metrics.gauge(key, help, value);
-        Registration registration = () -> metrics.release(key, gauge);
+        metrics.gauge(key, help, value);
+        Registration registration = () -> metrics.release(key, value);
         owned.add(registration);
         return () -> {
             if (owned.remove(registration)) {

@@ -2,8 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.metrics;
 
-import io.mortise.spi.plugin.Metrics;
+import com.sun.management.UnixOperatingSystemMXBean;
 
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.lang.management.RuntimeMXBean;
@@ -14,7 +15,7 @@ public final class ProcessMetrics {
     private ProcessMetrics() {}
 
     /** Registers them. */
-    public static void register(Metrics metrics) {
+    public static void register(MeteredScope metrics) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         RuntimeMXBean runtime = ManagementFactory.getRuntimeMXBean();
@@ -31,5 +32,43 @@ public final class ProcessMetrics {
                 "mortise_process_uptime_seconds",
                 "Since the JVM began",
                 () -> runtime.getUptime() / 1_000.0);
+        metrics.gauge(
+                "mortise_process_heap_limit_bytes",
+                "Heap that the JVM may use",
+                Runtime.getRuntime()::maxMemory);
+        ManagementFactory.getGarbageCollectorMXBeans().forEach(it -> register(metrics, it));
+        if (ManagementFactory.getOperatingSystemMXBean()
+                instanceof UnixOperatingSystemMXBean system) {
+            register(metrics, system);
+        }
+    }
+
+    private static void register(MeteredScope metrics, GarbageCollectorMXBean collector) {
+        String[] labels = {"collector", collector.getName()};
+        metrics.counter(
+                "mortise_process_gc_collections_total",
+                "Garbage collections",
+                collector::getCollectionCount,
+                labels);
+        metrics.counter(
+                "mortise_process_gc_seconds_total",
+                "Time that garbage collections took",
+                () -> collector.getCollectionTime() / 1_000.0,
+                labels);
+    }
+
+    private static void register(MeteredScope metrics, UnixOperatingSystemMXBean system) {
+        metrics.counter(
+                "mortise_process_cpu_seconds_total",
+                "Processor time of all threads",
+                () -> system.getProcessCpuTime() / 1e9);
+        metrics.gauge(
+                "mortise_process_open_files",
+                "Open files and sockets",
+                system::getOpenFileDescriptorCount);
+        metrics.gauge(
+                "mortise_process_open_files_limit",
+                "Files and sockets that may be open",
+                system::getMaxFileDescriptorCount);
     }
 }

@@ -28,8 +28,8 @@
  * </pre>
  *
  * <p>Imports {@code backup}, {@code config}, {@code connector}, {@code delivery}, {@code
- * directory}, {@code listener}, {@code metadata}, {@code partition}, {@code routing}, {@code
- * runtime}, {@code security}, {@code session}, {@code topic}.
+ * directory}, {@code listener}, {@code metadata}, {@code metrics}, {@code partition}, {@code
+ * routing}, {@code runtime}, {@code security}, {@code session}, {@code topic}.
  *
  * <ul>
  *   <li>A user may do what the rules allow, and nothing else ({@code AdminAccessTest}).

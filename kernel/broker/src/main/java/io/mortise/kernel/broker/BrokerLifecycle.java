@@ -451,9 +451,19 @@ final class BrokerLifecycle implements AutoCloseable {
         closings.push(() -> plugins.stopKinds(serving));
         plugins.start(serving);
         config.started();
+        openMonitoring(sessions, groups, admin);
         openControl(admin, requests);
         closings.push(readiness::stopping);
         readiness.started();
+    }
+
+    private void openMonitoring(SessionRegistry sessions, GroupKeepers groups, AdminRouter admin) {
+        opened(new Monitoring(environment), Monitoring::close)
+                .health(readiness, plugins)
+                .disks(logs.logs(), disks)
+                .topics(opened(topics), groups)
+                .statistics(admin)
+                .sys(sessions.sys(), options.config().monitoring(), version());
     }
 
     private ConnectorRuntime openConnectors(DeliveryServices services) {

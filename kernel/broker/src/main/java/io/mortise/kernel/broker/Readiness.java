@@ -53,6 +53,10 @@ final class Readiness {
         started = false;
     }
 
+    boolean ready() {
+        return underWay().isEmpty() && missing().isEmpty();
+    }
+
     Health health() {
         List<String> waitingFor = underWay();
         waitingFor.addAll(missing());

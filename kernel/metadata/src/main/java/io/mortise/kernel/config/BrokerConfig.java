@@ -15,6 +15,7 @@ import java.util.Map;
  * @param logs memory and housekeeping of the logs
  * @param plugins by id
  * @param connectors what they may reach on this machine
+ * @param monitoring what the broker tells about itself
  * @param anonymous whether clients without credentials are let in (and judged by the rules)
  * @param anonymousWhere file and line of that, for messages
  * @param requireSignedPlugins whether a plugin that did not come with the broker must be signed
@@ -30,6 +31,7 @@ public record BrokerConfig(
         LogsConfig logs,
         Map<String, PluginSection> plugins,
         ConnectorsConfig connectors,
+        MonitoringConfig monitoring,
         MetadataConfig metadata,
         boolean anonymous,
         String anonymousWhere,
@@ -67,6 +69,7 @@ public record BrokerConfig(
                 logs,
                 plugins,
                 connectors,
+                monitoring,
                 metadata,
                 anonymous,
                 anonymousWhere,

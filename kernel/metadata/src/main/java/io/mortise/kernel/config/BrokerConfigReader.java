@@ -59,6 +59,7 @@ public final class BrokerConfigReader {
         LogsConfig logs = LogsConfig.read(root.section("logs"));
         Map<String, PluginSection> plugins = plugins(root.section("plugins"));
         ConnectorsConfig connectors = ConnectorsConfig.read(root.section("connectors"));
+        MonitoringConfig monitoring = MonitoringConfig.read(root.section("monitoring"));
         Section security = root.section("security");
         boolean anonymous = security.flag("anonymous", true);
         String where = where(security, "anonymous", "security.anonymous");
@@ -78,6 +79,7 @@ public final class BrokerConfigReader {
                 logs,
                 plugins,
                 connectors,
+                monitoring,
                 metadata,
                 anonymous,
                 where,

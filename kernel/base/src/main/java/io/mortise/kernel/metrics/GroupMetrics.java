@@ -1,0 +1,191 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.metrics;
+
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ConsumerGroups;
+import io.mortise.spi.protocol.ConsumerGroups.Group;
+import io.mortise.spi.protocol.ConsumerGroups.Position;
+import io.mortise.spi.runtime.Scheduler;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * How far consumer groups are behind. Their protocols are asked in the background, since a scrape
+ * must not wait, and the less often the more groups there are. Clients choose the names of groups,
+ * so only those furthest behind get series of their own.
+ */
+public final class GroupMetrics implements AutoCloseable {
+    /** Groups that have series of their own. */
+    static final int MOST_NAMED = 100;
+
+    private static final int LONGEST_NAME = 255;
+    private static final int GROUPS_PER_TICK = 500;
+    private static final long TICK_SECONDS = 5;
+    private static final Logger LOG = LoggerFactory.getLogger(GroupMetrics.class);
+
+    private record Name(String tenant, String group) {}
+
+    private record State(Name name, long lag, long members) {}
+
+    private static final Comparator<State> FURTHEST_FIRST =
+            Comparator.comparingLong(State::lag).reversed().thenComparing(it -> it.name().group());
+
+    private final BrokerMetrics metrics;
+    private final Supplier<List<ConsumerGroups>> protocols;
+    private final Supplier<Collection<TenantId>> tenants;
+    private final Topics topics;
+    private final Registration ticks;
+    private volatile Map<Name, State> named = Map.of();
+    private volatile int groups;
+    private volatile long lag;
+    private volatile boolean closed;
+
+    // Of the task that asks.
+    private final Map<Name, Registration> series = new HashMap<>();
+    private int ticksToSkip;
+
+    /**
+     * Asks until it is closed.
+     *
+     * @param protocols that have groups, of the plugins that run now
+     */
+    public GroupMetrics(
+            BrokerMetrics metrics,
+            Scheduler scheduler,
+            Supplier<List<ConsumerGroups>> protocols,
+            Supplier<Collection<TenantId>> tenants,
+            Topics topics) {
+        this.metrics = metrics;
+        this.protocols = protocols;
+        this.tenants = tenants;
+        this.topics = topics;
+        metrics.kernel().gauge("mortise_consumer_groups", "Consumer groups", () -> groups);
+        metrics.kernel()
+                .gauge(
+                        "mortise_consumer_groups_lag_records",
+                        "Records that all consumer groups together have yet to commit",
+                        () -> lag);
+        this.ticks = scheduler.repeat(this::tick, TimeUnit.SECONDS.toNanos(TICK_SECONDS));
+    }
+
+    private void tick() {
+        if (ticksToSkip-- > 0) {
+            return;
+        }
+        try {
+            List<State> all = new ArrayList<>();
+            for (ConsumerGroups protocol : protocols.get()) {
+                for (TenantId tenant : tenants.get()) {
+                    ask(protocol, tenant, all);
+                }
+            }
+            show(all);
+        } catch (TimeoutException slow) {
+            LOG.debug("Consumer groups do not answer; their metrics stay as they are", slow);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        ticksToSkip = groups / GROUPS_PER_TICK;
+    }
+
+    private void ask(ConsumerGroups protocol, TenantId tenant, List<State> all)
+            throws InterruptedException, TimeoutException {
+        Collection<String> names = answer(protocol.groupNames(tenant));
+        for (String name : names == null ? List.<String>of() : names) {
+            Group group = closed ? null : answer(protocol.group(tenant, name));
+            if (group != null) {
+                long behind = group.positions().stream().mapToLong(it -> lag(tenant, it)).sum();
+                all.add(new State(new Name(tenant.name(), name), behind, group.members().size()));
+            }
+        }
+    }
+
+    /** Null if it is refused: the group was deleted meanwhile, or its plugin stops. */
+    private static <T> @Nullable T answer(CompletionStage<T> asked)
+            throws InterruptedException, TimeoutException {
+        try {
+            return asked.toCompletableFuture().get(TICK_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException refused) {
+            LOG.debug("A consumer group is left out of the metrics", refused);
+            return null;
+        }
+    }
+
+    /** What retention has deleted is not waited for. */
+    private long lag(TenantId tenant, Position position) {
+        Topic topic = topics.find(tenant, position.topic());
+        Partition log =
+                topic == null || position.partition() >= topic.partitionCount()
+                        ? null
+                        : topic.partition(position.partition());
+        return log == null
+                ? 0
+                : Math.max(
+                        0, log.highWatermark() - Math.max(position.offset(), log.logStartOffset()));
+    }
+
+    private void show(List<State> all) {
+        Map<Name, State> furthest = new HashMap<>();
+        all.stream()
+                .filter(it -> it.name().group().length() <= LONGEST_NAME)
+                .sorted(FURTHEST_FIRST)
+                .limit(MOST_NAMED)
+                .forEach(it -> furthest.put(it.name(), it));
+        for (Name name : List.copyOf(series.keySet())) {
+            if (!furthest.containsKey(name)) {
+                series.remove(name).close();
+            }
+        }
+        named = furthest;
+        groups = all.size();
+        lag = all.stream().mapToLong(State::lag).sum();
+        furthest.keySet().forEach(name -> series.computeIfAbsent(name, this::register));
+    }
+
+    private Registration register(Name name) {
+        MeteredScope scope = metrics.scope();
+        String[] labels = {"tenant", name.tenant(), "group", name.group()};
+        scope.gauge(
+                "mortise_consumer_group_lag_records",
+                "Records that a consumer group has yet to commit",
+                () -> value(name, State::lag),
+                labels);
+        scope.gauge(
+                "mortise_consumer_group_members",
+                "Clients in a consumer group",
+                () -> value(name, State::members),
+                labels);
+        return scope;
+    }
+
+    private double value(Name name, ToLongFunction<State> figure) {
+        State state = named.get(name);
+        return state == null ? Double.NaN : (double) figure.applyAsLong(state);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        ticks.close();
+    }
+}

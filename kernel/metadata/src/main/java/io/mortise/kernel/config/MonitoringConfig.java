@@ -1,0 +1,16 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.config;
+
+/**
+ * The section {@code monitoring} of mortise.yaml.
+ *
+ * @param sysIntervalSeconds between updates of the {@code $SYS} topics; 0: there are none
+ */
+public record MonitoringConfig(int sysIntervalSeconds) {
+    static MonitoringConfig read(Section section) throws ConfigException {
+        var config = new MonitoringConfig(section.integer("sysIntervalSeconds", 10, 0, 86_400));
+        section.done();
+        return config;
+    }
+}

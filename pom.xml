@@ -52,6 +52,7 @@
         <module>plugins/connector-s3</module>
         <module>plugins/connector-file</module>
         <module>plugins/admin-http</module>
+        <module>plugins/admin-console</module>
         <module>archetype</module>
         <module>cli</module>
         <module>distribution</module>
@@ -418,6 +419,11 @@
             <dependency>
                 <groupId>io.mortise</groupId>
                 <artifactId>mortise-admin-http</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-admin-console</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
             <dependency>

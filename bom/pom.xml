@@ -219,6 +219,11 @@
             </dependency>
             <dependency>
                 <groupId>io.mortise</groupId>
+                <artifactId>mortise-admin-console</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
                 <artifactId>mortise-cli</artifactId>
                 <version>${mortise.version}</version>
             </dependency>

@@ -27,6 +27,7 @@ public final class Main {
         COMMANDS.put("start", StartCommand.class);
         COMMANDS.put("config", ConfigCommands.class);
         COMMANDS.put("status", StatusCommand.class);
+        COMMANDS.put("console", ConsoleCommand.class);
         COMMANDS.put("publish", PublishCommand.class);
         COMMANDS.put("consume", ConsumeCommand.class);
         COMMANDS.put("client", ClientCommands.class);
@@ -39,6 +40,7 @@ public final class Main {
         COMMANDS.put("topic", TopicCommands.class);
         COMMANDS.put("user", UserCommands.class);
         COMMANDS.put("acl", AclCommands.class);
+        COMMANDS.put("audit", AuditCommand.class);
         COMMANDS.put("connector", ConnectorCommands.class);
         COMMANDS.put("train", TrainCommand.class);
     }

@@ -3,6 +3,9 @@
 package io.mortise.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -17,17 +20,28 @@ import java.nio.charset.StandardCharsets;
         name = "user",
         description = "Users.",
         mixinStandardHelpOptions = true,
-        subcommands = {UserCommands.List.class, UserCommands.Put.class, UserCommands.Delete.class})
+        subcommands = {
+            UserCommands.List.class,
+            UserCommands.Put.class,
+            UserCommands.Role.class,
+            UserCommands.Delete.class
+        })
 final class UserCommands {
+    private static final String ROLES = "reader, operator, administrator, or none.";
+
     private UserCommands() {}
+
+    private static void putRole(ObjectNode body, String role) {
+        body.put("role", role.equalsIgnoreCase("none") ? null : role);
+    }
 
     @Command(name = "list", description = "Lists users.")
     static final class List extends BrokerCommand {
         @Override
         void run(ControlClient broker) {
-            var table = new Table("NAME");
+            var table = new Table("NAME", "ROLE");
             for (JsonNode user : broker.get("/users").path("users")) {
-                table.row(text(user, "name"));
+                table.row(text(user, "name"), text(user, "role"));
             }
             table.print(out());
         }
@@ -51,6 +65,9 @@ final class UserCommands {
                                 + " than any password.")
         private boolean generate;
 
+        @Option(names = "--role", paramLabel = "ROLE", description = ROLES)
+        private @Nullable String role;
+
         @Override
         void run(ControlClient broker) {
             if (generate && stdin) {
@@ -61,6 +78,9 @@ final class UserCommands {
                 body.put("generate", true);
             } else {
                 body.put("password", password());
+            }
+            if (role != null) {
+                putRole(body, role);
             }
             JsonNode answer = broker.send("PUT", "/users/" + encoded(name), body);
             out().println("user '" + name + "' is set");
@@ -73,6 +93,15 @@ final class UserCommands {
         }
 
         private void explain() {
+            if (role != null) {
+                out().println(
+                                """
+                                This is the first user. Until now everybody could do everything; from now on clients
+                                may do only what a rule allows:
+                                  mortise acl add --user ANONYMOUS --resource all '*'    # clients without a password go on as before\
+                                """);
+                return;
+            }
             out().println(
                             """
 
@@ -120,6 +149,23 @@ final class UserCommands {
             }
             char[] password = console.readPassword("password: ");
             return password == null ? "" : new String(password);
+        }
+    }
+
+    @Command(name = "role", description = "Gives a user another role; its other rules stay.")
+    static final class Role extends BrokerCommand {
+        @Parameters(index = "0", paramLabel = "NAME")
+        private String name = "";
+
+        @Parameters(index = "1", paramLabel = "ROLE", description = ROLES)
+        private String role = "";
+
+        @Override
+        void run(ControlClient broker) {
+            var body = ControlClient.MAPPER.createObjectNode();
+            putRole(body, role);
+            broker.send("PUT", "/users/" + encoded(name), body);
+            out().println("user '" + name + "' has the role " + role);
         }
     }
 

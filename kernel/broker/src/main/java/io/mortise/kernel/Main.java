@@ -206,6 +206,10 @@ public final class Main {
                     millis,
                     failed);
         }
+        String console = broker.consoleNotice();
+        if (console != null) {
+            log.info(console);
+        }
         var ended = new CountDownLatch(1);
         var stopping =
                 new Thread(

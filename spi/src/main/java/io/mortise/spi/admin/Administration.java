@@ -8,6 +8,7 @@ import io.mortise.spi.security.Principal;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -33,6 +34,28 @@ public interface Administration {
      */
     boolean authorized(byte[] token);
 
+    /**
+     * Answers {@code POST /api/v1/login}, the one request that has no caller yet; never fails.
+     *
+     * @param body with a user's name and password, or a one-time token
+     */
+    CompletionStage<Response> logIn(byte[] body, InetSocketAddress remote);
+
+    /**
+     * Whose session this token is of, which counts as its use; null if of none, or it has ended.
+     * Does not block.
+     *
+     * @param host the peer's address
+     */
+    @Nullable Caller session(byte[] token, String host);
+
+    /**
+     * What is new in a resource that can be followed, such as the messages of a topic; never fails.
+     *
+     * @param after the {@link Event#id} of the event before; null for what the request itself asks
+     */
+    CompletionStage<Event> follow(Caller caller, Request request, @Nullable String after);
+
     /** Alive, and every started protocol ready: what a load balancer asks. */
     Health health();
 
@@ -47,11 +70,17 @@ public interface Administration {
      *
      * @param principal as {@link io.mortise.spi.security.Security#authenticate} gave it
      * @param host the peer's address
+     * @param session names the session in which it asks, and is no secret; null outside of one
      */
-    record Caller(Principal principal, String host) {
+    record Caller(Principal principal, String host, @Nullable String session) {
         /** Whoever can read the data directory, and so its admin token: may do everything. */
         public static final Caller OWNER =
                 new Caller(Principal.ofBroker(TenantId.DEFAULT), "localhost");
+
+        /** One who shows a credential with each request. */
+        public Caller(Principal principal, String host) {
+            this(principal, host, null);
+        }
     }
 
     /**
@@ -84,6 +113,14 @@ public interface Administration {
      */
     @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
     record Response(int status, byte[] body) {}
+
+    /**
+     * One answer of a resource that is followed.
+     *
+     * @param response its body is one line
+     * @param id where the next goes on: the same as before if nothing is new, null if refused
+     */
+    record Event(Response response, @Nullable String id) {}
 
     /**
      * How the broker is.

@@ -98,6 +98,7 @@ record Room(String folder, String root, List<String> mayUse) {
                 plugin("connector-amqp", "connector.amqp", JACKSON, "com.rabbitmq.client."),
                 plugin("connector-file", "connector.file", JACKSON),
                 plugin("admin-http", "admin.http", NETTY, JACKSON),
+                plugin("admin-console", "admin.console"),
                 new Room("cli", "io.mortise.cli", List.of("picocli.", JACKSON, JSPECIFY)));
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -14,6 +15,7 @@ import io.mortise.spi.admin.Administration.Response;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.Map;
 
 /** Answers as JSON. */
@@ -35,6 +37,22 @@ final class AdminJson {
         return response(
                 status(refusal),
                 Map.of("reason", refusal.reason().name(), "message", refusal.message()));
+    }
+
+    /** A member of an answer as text, without building the rest; null if there is none. */
+    static @Nullable String member(byte[] answer, String name) {
+        try (JsonParser parser = MAPPER.createParser(answer)) {
+            parser.nextToken();
+            for (String each; (each = parser.nextFieldName()) != null; parser.skipChildren()) {
+                parser.nextToken();
+                if (each.equals(name)) {
+                    return parser.getValueAsString();
+                }
+            }
+            return null;
+        } catch (IOException e) {
+            throw new IllegalStateException("an answer that is no JSON", e);
+        }
     }
 
     private static Response response(int status, Object body) {

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,10 +34,15 @@ public final class AdminRouter implements Administration {
     private static final String ROOT = "/api/v1";
     private static final int MAX_AT_ONCE = 64;
 
+    /** Their answers have a {@code next}, which they take as {@code from}. */
+    private static final List<String> FOLLOWED =
+            List.of(ROOT + "/messages", ROOT + "/statistics", ROOT + "/audit");
+
     private record Route(String method, String[] pattern, Right right, AdminHandler handler) {}
 
     private final Scheduler scheduler;
-    private final byte[] token;
+    private final AdminLogins logins;
+    private final RequestAudit audit;
     private final BrokerSecurity security;
     private final Supplier<Health> health;
     private final Supplier<String> metrics;
@@ -46,22 +51,25 @@ public final class AdminRouter implements Administration {
     private final AtomicInteger running = new AtomicInteger();
 
     /**
-     * @param token whose bearer may do everything
-     * @param security judges everybody else
+     * @param security judges everybody but the owner
      * @param metrics in Prometheus' text format
      */
     public AdminRouter(
             Scheduler scheduler,
-            String token,
+            AdminLogins logins,
+            RequestAudit audit,
             BrokerSecurity security,
             Supplier<Health> health,
             Supplier<String> metrics) {
         this.scheduler = scheduler;
-        this.token = token.getBytes(StandardCharsets.UTF_8);
+        this.logins = logins;
+        this.audit = audit;
         this.security = security;
         this.health = health;
         this.metrics = metrics;
         route("GET", "/health", Right.JUDGED_BY_HANDLER, _ -> health());
+        logins.addRoutes(this);
+        audit.addRoutes(this);
     }
 
     /**
@@ -95,9 +103,59 @@ public final class AdminRouter implements Administration {
             answer.complete(
                     refused(Reason.BUSY, MAX_AT_ONCE + " administrative requests run already"));
         } else {
-            scheduler.execute(() -> answer.complete(run(caller, request)));
+            scheduler.execute(
+                    () -> answer.complete(recorded(caller, request, run(caller, request))));
         }
         return answer;
+    }
+
+    @Override
+    public CompletionStage<Response> logIn(byte[] body, InetSocketAddress remote) {
+        var request = new Request("POST", AdminLogins.PATH, Map.of(), null, body);
+        try {
+            return logins.logIn(request, remote)
+                    .thenApplyAsync(
+                            it -> recorded(it.caller(), request, it.response()),
+                            scheduler::execute);
+        } catch (RefusedException e) {
+            return CompletableFuture.completedFuture(AdminJson.refused(e.refusal()));
+        }
+    }
+
+    @Override
+    public @Nullable Caller session(byte[] token, String host) {
+        return logins.session(token, host);
+    }
+
+    @Override
+    public CompletionStage<Event> follow(Caller caller, Request request, @Nullable String after) {
+        if (!request.method().equals("GET") || !FOLLOWED.contains(request.path())) {
+            Response refusal =
+                    refused(Reason.UNSUPPORTED, "events come from GET of " + FOLLOWED + " only");
+            return CompletableFuture.completedFuture(new Event(refusal, null));
+        }
+        Map<String, String> query = new HashMap<>(request.query());
+        if (after != null) {
+            query.remove("seconds"); // of the first answer alone
+            query.remove("before");
+            query.put("from", after);
+        }
+        return handle(caller, new Request("GET", request.path(), query, null, request.body()))
+                .thenApply(it -> new Event(it, AdminJson.member(it.body(), "next")));
+    }
+
+    /**
+     * Puts a request into the audit log, if it belongs there; blocks.
+     *
+     * @return the response
+     */
+    public Response recorded(Caller caller, Request request, Response response) {
+        try {
+            audit.record(caller, request, response);
+        } catch (RuntimeException e) {
+            LOG.error("The request {} {} is not audited.", request.method(), request.path(), e);
+        }
+        return response;
     }
 
     /** What that caller may do. */
@@ -168,8 +226,15 @@ public final class AdminRouter implements Administration {
         return variables;
     }
 
-    /** A segment as it was meant (RFC 3986, section 2.1); a plus sign is one. */
+    /**
+     * A segment as it was meant (RFC 3986, section 2.1); a plus sign is one. Browsers drop the
+     * segments {@code .} and {@code ..} however they are escaped, so {@code =.} and {@code =..}
+     * stand for them.
+     */
     private static String decoded(String segment) {
+        if (segment.equals("=.") || segment.equals("=..")) {
+            return segment.substring(1);
+        }
         try {
             return segment.indexOf('%') < 0
                     ? segment
@@ -185,7 +250,7 @@ public final class AdminRouter implements Administration {
 
     @Override
     public boolean authorized(byte[] shown) {
-        return MessageDigest.isEqual(token, shown);
+        return logins.isAdminToken(shown);
     }
 
     @Override

@@ -103,6 +103,10 @@ public final class CallerRights {
                 : null;
     }
 
+    Caller caller() {
+        return caller;
+    }
+
     String host() {
         return caller.host();
     }

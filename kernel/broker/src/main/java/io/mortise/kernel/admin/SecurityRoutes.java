@@ -2,9 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.mortise.kernel.config.ClientResources;
+import io.mortise.kernel.config.Role;
 import io.mortise.kernel.security.AccessRules;
 import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.security.Roles;
 import io.mortise.kernel.security.RuleFaults;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -22,16 +26,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** {@code /users} and {@code /rules}. Credentials go in and never come out. */
 public final class SecurityRoutes {
     private final UserStore users;
     private final AccessRules rules;
+    private final Roles roles;
     private final BrokerSecurity security;
 
     private SecurityRoutes(UserStore users, AccessRules rules, BrokerSecurity security) {
         this.users = users;
         this.rules = rules;
+        this.roles = new Roles(rules);
         this.security = security;
     }
 
@@ -47,11 +55,15 @@ public final class SecurityRoutes {
                 Right.to(Operation.DELETE, ResourceType.USER),
                 routes::removeUser);
         router.route("GET", "/rules", Right.JUDGED_BY_HANDLER, routes::listRules);
+        router.route(
+                "GET", "/rules/check", Right.JUDGED_BY_HANDLER, new RuleCheck(rules, security));
         router.route("POST", "/rules", Right.JUDGED_BY_HANDLER, routes::addRule);
         router.route("DELETE", "/rules/{id}", Right.JUDGED_BY_HANDLER, routes::removeRule);
     }
 
     private Object listUsers(AdminCall call) {
+        Set<String> withRules =
+                rules.all(call.tenant()).stream().map(SecurityRoutes::user).collect(toSet());
         return Map.of(
                 "users",
                 users.all(call.tenant()).stream()
@@ -59,23 +71,64 @@ public final class SecurityRoutes {
                                 user ->
                                         call.allows(
                                                 Operation.DESCRIBE, ResourceType.USER, user.name()))
-                        .map(user -> Map.of("name", user.name()))
-                        .toList());
+                        .map(user -> row(user, withRules.contains(user.name())))
+                        .toList(),
+                "open",
+                security.isOpen());
+    }
+
+    private Map<String, @Nullable Object> row(StoredUser user, boolean hasRules) {
+        Role role = hasRules ? roles.of(user.tenant(), user.name()) : null;
+        Map<String, @Nullable Object> row = new LinkedHashMap<>();
+        row.put("name", user.name());
+        row.put("role", role == null ? null : role.text());
+        return row;
     }
 
     /** The answer says whether that ended the time in which everybody may do everything. */
     private Object putUser(AdminCall call) {
-        AdminCall.Body body = call.body("password", "credential", "generate");
+        AdminCall.Body body = call.body("password", "credential", "generate", "role");
         String name = call.variable("name");
         boolean known = users.find(call.tenant(), name) != null;
         call.require(known ? Operation.ALTER : Operation.CREATE, ResourceType.USER, name);
         Map<String, Object> answer = new LinkedHashMap<>();
         answer.put("name", name);
-        String credential = credential(body, answer);
+        Role role = role(call, body, name);
         boolean open = security.isOpen();
-        users.put(new StoredUser(call.tenant(), name, credential)).toCompletableFuture().join();
+        boolean roleAlone =
+                body.mentions("role")
+                        && Stream.of("password", "credential", "generate").noneMatch(body::has);
+        if (roleAlone && !known) {
+            throw new RefusedException(
+                    Reason.UNKNOWN_RESOURCE,
+                    "there is no user '" + name + "'; a new one needs a password");
+        }
+        if (!roleAlone) {
+            var user = new StoredUser(call.tenant(), name, credential(body, answer));
+            users.put(user).toCompletableFuture().join();
+        }
+        if (body.mentions("role")) {
+            roles.give(call.tenant(), name, role).toCompletableFuture().join();
+        }
         answer.put("first", open);
         return answer;
+    }
+
+    /** The role that is asked for, if the caller may give it and the user can have it. */
+    private static @Nullable Role role(AdminCall call, AdminCall.Body body, String name) {
+        if (body.mentions("role")) {
+            call.require(Operation.ALTER, ResourceType.USER, name); // as for any rule
+        }
+        if (!body.has("role")) {
+            return null;
+        }
+        Role role = body.choice("role", Role.class, Role.READER);
+        try {
+            role.rules(call.tenant(), name);
+        } catch (IllegalArgumentException e) {
+            throw AdminCall.invalid(String.valueOf(e.getMessage()));
+        }
+        return role;
     }
 
     private String credential(AdminCall.Body body, Map<String, Object> answer) {
@@ -206,7 +259,7 @@ public final class SecurityRoutes {
         return null;
     }
 
-    private static Map<String, Object> row(AccessRule rule) {
+    static Map<String, Object> row(AccessRule rule) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("id", rule.id());
         row.put("effect", rule.effect().name());

@@ -27,8 +27,8 @@
  * GET    /cluster, /health
  * </pre>
  *
- * <p>Imports {@code backup}, {@code config}, {@code connector}, {@code delivery}, {@code
- * directory}, {@code listener}, {@code metadata}, {@code metrics}, {@code partition}, {@code
+ * <p>Imports {@code audit}, {@code backup}, {@code config}, {@code connector}, {@code delivery},
+ * {@code directory}, {@code listener}, {@code metadata}, {@code metrics}, {@code partition}, {@code
  * routing}, {@code runtime}, {@code security}, {@code session}, {@code topic}.
  *
  * <ul>

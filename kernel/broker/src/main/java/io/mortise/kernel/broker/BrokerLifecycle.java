@@ -11,6 +11,7 @@ import io.mortise.kernel.admin.ConnectorRoutes;
 import io.mortise.kernel.admin.GroupRoutes;
 import io.mortise.kernel.admin.MessageRoutes;
 import io.mortise.kernel.admin.QueueRoutes;
+import io.mortise.kernel.admin.RequestAudit;
 import io.mortise.kernel.admin.SecurityRoutes;
 import io.mortise.kernel.admin.SessionRoutes;
 import io.mortise.kernel.admin.StorageRoutes;
@@ -48,7 +49,6 @@ import io.mortise.kernel.runtime.BackgroundThreads;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.PlainFailure;
-import io.mortise.kernel.runtime.SecretFile;
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
@@ -118,6 +118,7 @@ final class BrokerLifecycle implements AutoCloseable {
     private @Nullable BrokerTopics topics;
     private @Nullable NodeBroker broker;
     private @Nullable AdminRouter administration;
+    private @Nullable ConsoleAccess console;
 
     private interface Closing {
         void close() throws Exception;
@@ -156,6 +157,10 @@ final class BrokerLifecycle implements AutoCloseable {
 
     Administration administration() {
         return opened(administration);
+    }
+
+    ConsoleAccess console() {
+        return opened(console);
     }
 
     PluginHost plugins() {
@@ -445,7 +450,7 @@ final class BrokerLifecycle implements AutoCloseable {
                         new MetadataUsers(metadata), new AccessRules(metadata), opened(security));
         var offered = new ProtocolServices(environment, node, queues, access, listeners, groups);
         plugins.register(ProtocolActivator.protocols(offered, loops));
-        plugins.register(ProtocolActivator.admins(offered, admin));
+        plugins.register(ProtocolActivator.admins(offered, admin, console()));
         Set<PluginKind> serving =
                 EnumSet.of(PluginKind.CONNECTOR, PluginKind.PROTOCOL, PluginKind.ADMIN);
         closings.push(() -> plugins.stopKinds(serving));
@@ -518,10 +523,16 @@ final class BrokerLifecycle implements AutoCloseable {
             ConnectorRuntime connectors,
             PluginRequests requests)
             throws IOException {
-        String token = SecretFile.readOrCreate(files.root().resolve("admin.token"), random);
+        console = new ConsoleAccess(files, environment, opened(security), listeners, config);
+        var audit = new RequestAudit(DiskFileLayer.ownerOnly(files.root()), clock);
         var router =
                 new AdminRouter(
-                        scheduler, token, opened(security), readiness::health, metrics::text);
+                        scheduler,
+                        console.logins(),
+                        audit,
+                        opened(security),
+                        readiness::health,
+                        metrics::text);
         router.mount(requests);
         TopicRoutes.add(router, served);
         SecurityRoutes.add(

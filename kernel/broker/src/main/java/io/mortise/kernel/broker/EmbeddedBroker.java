@@ -71,6 +71,14 @@ public final class EmbeddedBroker implements AutoCloseable {
         return lifecycle.administration();
     }
 
+    /**
+     * A line for people on where the console is, with a link that logs in if this is the first
+     * start; null if no console runs.
+     */
+    public @Nullable String consoleNotice() {
+        return lifecycle.console().notice();
+    }
+
     /** The plugins that run here. */
     public PluginHost plugins() {
         return lifecycle.plugins();

@@ -41,12 +41,13 @@ final class ProtocolActivator<P> implements PluginActivator<P> {
 
     /** Admin plugins get one loop: they answer people, not devices. */
     static ProtocolActivator<AdminProvider> admins(
-            ProtocolServices services, Administration administration) {
+            ProtocolServices services, Administration administration, ConsoleAccess console) {
         return new ProtocolActivator<>(
                 AdminProvider.class,
                 (provider, scope, listeners) ->
                         provider.start(
-                                new HostedAdminContext(scope, services, listeners, administration)),
+                                new HostedAdminContext(
+                                        scope, services, listeners, administration, console)),
                 services,
                 1);
     }

@@ -123,8 +123,15 @@ public final class ControlServer implements AutoCloseable {
         }
         if (plugins.streams(head.method(), head.path())) {
             try (InputStream body = new BodyStream(in, head.contentLength())) {
-                return plugins.upload(
-                        administration.rights(Caller.OWNER), head.path(), head.query(), body);
+                Response answer =
+                        plugins.upload(
+                                administration.rights(Caller.OWNER),
+                                head.path(),
+                                head.query(),
+                                body);
+                var request =
+                        new Request(head.method(), head.path(), head.query(), null, new byte[0]);
+                return administration.recorded(Caller.OWNER, request, answer);
             }
         }
         if (head.contentLength() > MAX_BODY_BYTES) {

@@ -11,6 +11,9 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 /** The rules in the metadata. Any thread. */
 public final class AccessRules {
     private static final int MAX_RULES = 100_000;
+    private static final String EVERYONE = AccessRule.USER + "*";
 
     private final Metadata metadata;
 
@@ -38,6 +42,18 @@ public final class AccessRules {
         rules.removeIf(rule -> !rule.tenant().equals(tenant));
         rules.sort(Comparator.comparing(AccessRule::id));
         return rules;
+    }
+
+    /** The rules, of either effect, that speak of this request; in order of id. */
+    public List<AccessRule> matching(
+            Principal principal, String host, Operation operation, ResourceType type, String name) {
+        String own = AccessRule.USER + principal.name();
+        int bit = Operations.bit(operation);
+        return all(principal.tenant()).stream()
+                .filter(rule -> rule.resourceType() == type)
+                .filter(rule -> rule.principal().equals(own) || rule.principal().equals(EVERYONE))
+                .filter(rule -> new RuleMatcher(List.of(rule)).matches(bit, host, null, name))
+                .toList();
     }
 
     /** The rule of that id, or null. */

@@ -277,6 +277,11 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         }
     }
 
+    /** Whether clients without credentials are let in. */
+    public boolean letsAnonymousIn() {
+        return anonymous;
+    }
+
     /** Whether there is any user. */
     public boolean hasUsers() {
         return !metadata.image().users().isEmpty();

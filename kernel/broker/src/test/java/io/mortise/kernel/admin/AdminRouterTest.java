@@ -21,7 +21,9 @@ import io.mortise.kernel.runtime.ConfinedFiles;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.kernel.security.AccessRules;
 import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.security.LoginSessions;
 import io.mortise.kernel.security.MetadataUsers;
+import io.mortise.kernel.security.Roles;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;
@@ -49,6 +51,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -124,7 +127,13 @@ final class AdminRouterTest {
         router =
                 new AdminRouter(
                         scheduler,
-                        "the-token",
+                        new AdminLogins(
+                                "the-token",
+                                security,
+                                new LoginSessions(new FakeClock(), new SplittableRandom(1)),
+                                new Roles(new AccessRules(metadata)),
+                                () -> null),
+                        new RequestAudit(new VolatileFileLayer(1), new FakeClock()),
                         security,
                         () -> new Health(true, false, List.of("kafka")),
                         () -> "metrics");

@@ -41,10 +41,12 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
     public static UsersFile read(String file, String text) throws ConfigException {
         Section root = new Section(file, "", Yaml.parse(file, text));
         List<NewUser> users = new ArrayList<>();
-        for (Section section : root.sections("users")) {
-            users.add(user(section));
-        }
         List<AccessRule> rules = new ArrayList<>();
+        for (Section section : root.sections("users")) {
+            NewUser user = user(section);
+            users.add(user);
+            rules.addAll(role(section, user));
+        }
         for (Section section : root.sections("rules")) {
             rules.addAll(rules(section));
         }
@@ -53,7 +55,7 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
     }
 
     private static NewUser user(Section section) throws ConfigException {
-        section.only("tenant", "name", "password", "credential");
+        section.only("tenant", "name", "password", "credential", "role");
         TenantId tenant = tenant(section);
         String name = section.required("name");
         String password = section.optional("password");
@@ -63,6 +65,18 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
                     "name", "user '" + name + "' needs a password or a credential, and not both");
         }
         return new NewUser(tenant, name, password, credential);
+    }
+
+    private static List<AccessRule> role(Section section, NewUser user) throws ConfigException {
+        if (section.optional("role") == null) {
+            return List.of();
+        }
+        try {
+            return section.choice("role", Role.class, Role.READER)
+                    .rules(user.tenant(), user.name());
+        } catch (IllegalArgumentException e) {
+            throw section.fault("role", e.getMessage());
+        }
     }
 
     private static List<AccessRule> rules(Section section) throws ConfigException {

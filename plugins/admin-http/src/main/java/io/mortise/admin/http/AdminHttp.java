@@ -26,27 +26,30 @@ public final class AdminHttp implements AdminProvider {
                 Math.toIntExact(
                         Math.min(Integer.MAX_VALUE, context.config().integer("maxBodyBytes")));
         ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+        ChannelGroup streams = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
         context.listen(
                 new ListenerSpec("admin", DEFAULT_PORT, Detector.ANY, FIRST_FRAME_TIMEOUT_SECONDS),
-                connection -> accept(context, connections, maxBodyBytes, connection));
+                connection -> accept(context, connections, streams, maxBodyBytes, connection));
         return new Running(connections);
     }
 
     private static void accept(
             AdminContext context,
             ChannelGroup connections,
+            ChannelGroup streams,
             int maxBodyBytes,
             Connection connection) {
         connections.add(connection.channel());
         ChannelPipeline pipeline = connection.channel().pipeline();
-        var gate =
-                new CallerGate(context.administration(), context.broker().security(), connection);
+        var callers =
+                new Callers(context.administration(), context.broker().security(), connection);
+        var gate = new CallerGate(callers);
         pipeline.addLast(new HttpServerCodec());
         pipeline.addLast(new FlowControlHandler()); // one read may bring several requests
         pipeline.addLast(new WebSocketUpgrades(connection, connections));
         pipeline.addLast(gate);
         pipeline.addLast(new WholeRequests(maxBodyBytes));
-        pipeline.addLast(new ResourceHandler(context.administration(), gate::caller));
+        pipeline.addLast(new ResourceHandler(context, callers, gate::caller, streams));
     }
 
     /** What runs between start and stop. */

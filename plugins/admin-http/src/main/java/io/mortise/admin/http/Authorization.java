@@ -4,6 +4,9 @@ package io.mortise.admin.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
@@ -19,6 +22,11 @@ import java.util.Base64;
 record Authorization(@Nullable String user, byte[] secret) {
     private static final String BEARER = "Bearer ";
     private static final String BASIC = "Basic ";
+
+    /** What a request shows; null if nothing. */
+    static @Nullable Authorization of(HttpRequest request) {
+        return parse(request.headers().get(HttpHeaderNames.AUTHORIZATION));
+    }
 
     /** Reads the header's value; null if there is none, or it is neither. */
     static @Nullable Authorization parse(@Nullable String header) {

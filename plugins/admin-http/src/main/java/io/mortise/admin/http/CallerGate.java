@@ -3,44 +3,42 @@
 package io.mortise.admin.http;
 
 import io.mortise.spi.Reason;
-import io.mortise.spi.Refusal;
-import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Caller;
-import io.mortise.spi.protocol.Connection;
-import io.mortise.spi.security.Admission;
-import io.mortise.spi.security.Credentials;
-import io.mortise.spi.security.Security;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.ReferenceCountUtil;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.InetSocketAddress;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out who asks as soon as a request's head is there, before any of its body is kept: the
- * admin token's bearer, or a user whom the broker's authenticators know. Health is for everybody: a
- * load balancer has no secret. Reading stops while somebody is judged.
+ * Finds out who asks as soon as a request's head is there, before any of its body is kept. Health,
+ * the login and the console's files are for everybody, with small bodies and for a short time.
+ * Reading stops while somebody is judged.
  */
 final class CallerGate extends ChannelInboundHandlerAdapter {
-    private final Administration administration;
-    private final Security security;
-    private final Connection connection;
+    static final String LOGIN = "/api/v1/login";
+    private static final int MOST_BYTES_OF_STRANGERS = 16 << 10;
+    private static final int STRANGERS_IDLE_SECONDS = 60;
+
+    private final Callers callers;
     private @Nullable Caller caller;
+    private @Nullable Future<?> idle;
+    private long bodyBytes;
     private boolean refused;
 
-    CallerGate(Administration administration, Security security, Connection connection) {
-        this.administration = administration;
-        this.security = security;
-        this.connection = connection;
+    CallerGate(Callers callers) {
+        this.callers = callers;
     }
 
-    /** Who sent the request that was let through last; null of one about health. */
+    /** Who sent the request that was let through last; null if it is one for everybody. */
     @Nullable Caller caller() {
         return caller;
     }
@@ -51,26 +49,50 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
             ReferenceCountUtil.release(message);
         } else if (message instanceof HttpRequest request) {
             judge(context, request);
+        } else if (caller == null && message instanceof HttpContent content && !fits(content)) {
+            content.release();
+            refuse(
+                    context,
+                    Responses.problem(
+                            HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                            Reason.TOO_LARGE,
+                            "this request has a body of at most "
+                                    + MOST_BYTES_OF_STRANGERS
+                                    + " bytes"));
         } else {
             context.fireChannelRead(message);
         }
     }
 
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        cancelIdle();
+    }
+
+    private boolean fits(HttpContent content) {
+        bodyBytes += content.content().readableBytes();
+        return bodyBytes <= MOST_BYTES_OF_STRANGERS;
+    }
+
     private void judge(ChannelHandlerContext context, HttpRequest request) {
         caller = null;
+        bodyBytes = 0;
+        cancelIdle();
         if (!request.decoderResult().isSuccess()) {
             context.fireChannelRead(request); // answered with 400 further on
             return;
-        } else if (isHealth(request.uri())) {
+        } else if (isForEverybody(new QueryStringDecoder(request.uri()).rawPath())) {
+            Runnable close = context::close;
+            idle = context.executor().schedule(close, STRANGERS_IDLE_SECONDS, TimeUnit.SECONDS);
             admit(context, request, null);
             return;
         }
-        Authorization shown =
-                Authorization.parse(request.headers().get(HttpHeaderNames.AUTHORIZATION));
-        if (shown == null) {
-            refuse(context);
-        } else if (shown.user() == null && administration.authorized(shown.secret())) {
-            admit(context, request, Caller.OWNER);
+        Authorization shown = Authorization.of(request);
+        Caller known = shown == null ? null : callers.known(shown);
+        if (known != null) {
+            admit(context, request, known);
+        } else if (shown == null) {
+            refuse(context, Responses.unauthorized());
         } else {
             authenticate(context, request, shown);
         }
@@ -78,20 +100,14 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
 
     private void authenticate(
             ChannelHandlerContext context, HttpRequest request, Authorization shown) {
-        InetSocketAddress remote = connection.remote();
         context.channel().config().setAutoRead(false);
-        security.authenticate(
-                new Credentials(shown.user(), shown.secret(), "", "http", remote),
-                () -> !context.channel().isActive(),
-                context.executor(),
-                (@Nullable Admission admission, @Nullable Refusal _) -> {
-                    // Who shows what nobody has is nobody, though other protocols let such clients
-                    // in.
-                    if (admission == null || admission.principal().anonymous()) {
-                        refuse(context);
+        callers.authenticate(
+                shown,
+                who -> {
+                    if (who == null) {
+                        refuse(context, Responses.unauthorized());
                     } else {
-                        String host = remote.getAddress().getHostAddress();
-                        admit(context, request, new Caller(admission.principal(), host));
+                        admit(context, request, who);
                     }
                     context.channel().config().setAutoRead(true);
                 });
@@ -99,26 +115,23 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
 
     private void admit(ChannelHandlerContext context, HttpRequest request, @Nullable Caller who) {
         caller = who;
-        connection.established();
+        callers.connection().established();
         context.fireChannelRead(request);
     }
 
-    private void refuse(ChannelHandlerContext context) {
+    private void refuse(ChannelHandlerContext context, FullHttpResponse response) {
         refused = true;
-        var response =
-                Responses.problem(
-                        HttpResponseStatus.UNAUTHORIZED,
-                        Reason.NOT_AUTHENTICATED,
-                        "the admin token is missing or wrong: send 'Authorization: Bearer TOKEN'"
-                                + " with the content of data/admin.token, or a user's name and"
-                                + " password (Basic)");
-        // No challenge for Basic: browsers would keep the password and send it with every request,
-        // those of other sites among them.
-        response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer realm=\"mortise\"");
-        context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+        Responses.send(context, false, response);
     }
 
-    static boolean isHealth(String uri) {
-        return uri.equals("/health/live") || uri.equals("/health/ready");
+    private void cancelIdle() {
+        if (idle != null) {
+            idle.cancel(false);
+            idle = null;
+        }
+    }
+
+    static boolean isForEverybody(String path) {
+        return path.equals(LOGIN) || !(path.startsWith("/api/") || path.equals("/metrics"));
     }
 }

@@ -2,17 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.admin.http;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.mortise.spi.Reason;
+import io.mortise.spi.admin.AdminContext;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Caller;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -25,7 +29,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
@@ -35,47 +40,98 @@ import java.util.function.Supplier;
 final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(ResourceHandler.class);
 
+    private final AdminContext plugin;
     private final Administration administration;
+    private final Callers callers;
     private final Supplier<@Nullable Caller> caller;
+    private final ChannelGroup streams;
 
     /**
-     * @param caller who sent the present request; null if nobody asked
+     * @param caller who sent the present request; null if it is one for everybody
+     * @param streams the connections of the plugin that carry events
      */
-    ResourceHandler(Administration administration, Supplier<@Nullable Caller> caller) {
-        this.administration = administration;
+    ResourceHandler(
+            AdminContext plugin,
+            Callers callers,
+            Supplier<@Nullable Caller> caller,
+            ChannelGroup streams) {
+        this.plugin = plugin;
+        this.administration = plugin.administration();
+        this.callers = callers;
         this.caller = caller;
+        this.streams = streams;
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-        boolean keepAlive = HttpUtil.isKeepAlive(request);
-        if (!request.decoderResult().isSuccess()) {
-            send(
-                    context,
-                    false,
-                    Responses.problem(
-                            HttpResponseStatus.BAD_REQUEST,
-                            Reason.INVALID_REQUEST,
-                            "not an HTTP/1.1 request"));
+        if (streams.contains(context.channel())) {
+            context.close(); // the answer before this request has no end
             return;
         }
-        QueryStringDecoder uri = new QueryStringDecoder(request.uri());
-        switch (uri.path()) {
-            case "/health/live", "/health/ready" -> send(context, keepAlive, health(uri.path()));
-            case "/metrics" -> send(context, keepAlive, metrics());
-            default -> forward(context, keepAlive, uri, request);
+        try {
+            if (request.decoderResult().isSuccess()) {
+                answer(context, request, new QueryStringDecoder(request.uri()));
+            } else {
+                refuse(context, "not an HTTP/1.1 request");
+            }
+        } catch (IllegalArgumentException malformed) {
+            refuse(context, "the address is malformed: " + malformed.getMessage());
         }
     }
 
-    private Caller caller() {
-        return Objects.requireNonNull(caller.get(), "only health is told to everybody");
+    private static void refuse(ChannelHandlerContext context, String why) {
+        Responses.send(
+                context,
+                false,
+                Responses.problem(HttpResponseStatus.BAD_REQUEST, Reason.INVALID_REQUEST, why));
     }
 
-    private FullHttpResponse metrics() {
-        Administration.Response answer = administration.metrics(caller());
+    private void answer(
+            ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder uri) {
+        Caller who = caller.get();
+        if (who == null) {
+            send(context, request, forEverybody(request, uri.rawPath()));
+        } else if (uri.rawPath().equals("/metrics")) {
+            send(context, request, aside(() -> metrics(who)));
+        } else if (EventStream.wanted(request)) {
+            EventStream.open(context, callers, streams, request, forwarded(request, uri));
+        } else {
+            send(
+                    context,
+                    request,
+                    administration.handle(who, forwarded(request, uri)).thenApply(Responses::of));
+        }
+    }
+
+    private CompletionStage<FullHttpResponse> forEverybody(FullHttpRequest request, String path) {
+        HttpMethod method = request.method();
+        if (path.equals("/health/live") || path.equals("/health/ready")) {
+            return completedFuture(health(path));
+        } else if (path.equals(CallerGate.LOGIN) && method.equals(HttpMethod.POST)) {
+            byte[] body = ByteBufUtil.getBytes(request.content());
+            return administration
+                    .logIn(body, callers.connection().remote())
+                    .thenApply(Responses::of);
+        } else if (method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD)) {
+            String encodings = request.headers().get(HttpHeaderNames.ACCEPT_ENCODING, "");
+            return aside(() -> PageFiles.answer(plugin.pages(), path, encodings));
+        }
+        return completedFuture(
+                Responses.problem(
+                        HttpResponseStatus.NOT_FOUND,
+                        Reason.UNKNOWN_RESOURCE,
+                        "there is nothing at " + path + " for " + method));
+    }
+
+    private CompletionStage<FullHttpResponse> aside(Supplier<FullHttpResponse> mayBlock) {
+        return CompletableFuture.supplyAsync(mayBlock, plugin.scheduler()::execute);
+    }
+
+    private FullHttpResponse metrics(Caller who) {
+        Administration.Response answer = administration.metrics(who);
         return answer.status() == HttpResponseStatus.OK.code()
                 ? Responses.of(HttpResponseStatus.OK, Responses.TEXT, answer.body())
-                : response(answer);
+                : Responses.of(answer);
     }
 
     private FullHttpResponse health(String path) {
@@ -98,45 +154,36 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
         }
     }
 
-    private void forward(
-            ChannelHandlerContext context,
-            boolean keepAlive,
-            QueryStringDecoder uri,
-            FullHttpRequest request) {
+    private static Administration.Request forwarded(
+            FullHttpRequest request, QueryStringDecoder uri) {
         Map<String, String> query = new HashMap<>();
         uri.parameters().forEach((name, values) -> query.put(name, values.getFirst()));
+        return new Administration.Request(
+                request.method().name(),
+                uri.rawPath(),
+                query,
+                request.headers().get(HttpHeaderNames.CONTENT_TYPE),
+                ByteBufUtil.getBytes(request.content()));
+    }
+
+    /** Reads on when the response is written: who reads no answers is asked for no more. */
+    private void send(
+            ChannelHandlerContext context,
+            HttpRequest request,
+            CompletionStage<FullHttpResponse> answer) {
+        boolean keepAlive = HttpUtil.isKeepAlive(request);
         context.channel().config().setAutoRead(false);
-        administration
-                .handle(
-                        caller(),
-                        new Administration.Request(
-                                request.method().name(),
-                                uri.rawPath(),
-                                query,
-                                request.headers().get(HttpHeaderNames.CONTENT_TYPE),
-                                ByteBufUtil.getBytes(request.content())))
-                .thenAcceptAsync(
-                        answer -> {
-                            send(context, keepAlive, response(answer));
-                            context.channel().config().setAutoRead(true);
-                        },
-                        context.executor());
-    }
-
-    private static FullHttpResponse response(Administration.Response answer) {
-        return Responses.of(
-                HttpResponseStatus.valueOf(answer.status()), Responses.JSON, answer.body());
-    }
-
-    private static void send(
-            ChannelHandlerContext context, boolean keepAlive, FullHttpResponse response) {
-        if (keepAlive) {
-            response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
-            context.writeAndFlush(response);
-        } else {
-            response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-            context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
-        }
+        answer.whenCompleteAsync(
+                (response, failed) -> {
+                    if (failed != null) {
+                        LOG.error("A request over HTTP failed", failed);
+                        context.close();
+                    } else {
+                        Responses.send(context, keepAlive, response)
+                                .addListener(_ -> context.channel().config().setAutoRead(true));
+                    }
+                },
+                context.executor());
     }
 
     @Override

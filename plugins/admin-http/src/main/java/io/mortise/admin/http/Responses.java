@@ -3,10 +3,15 @@
 package io.mortise.admin.http;
 
 import io.mortise.spi.Reason;
+import io.mortise.spi.admin.Administration;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 
@@ -27,6 +32,7 @@ final class Responses {
         response.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
         response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
         response.headers().set(HttpHeaderNames.CACHE_CONTROL, "no-store");
+        response.headers().set("x-content-type-options", "nosniff");
         return response;
     }
 
@@ -35,6 +41,37 @@ final class Responses {
         String body =
                 "{\"reason\":" + quoted(reason.name()) + ",\"message\":" + quoted(message) + "}\n";
         return of(status, JSON, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** To a request whose credentials are missing, wrong or over. */
+    static FullHttpResponse unauthorized() {
+        var response =
+                problem(
+                        HttpResponseStatus.UNAUTHORIZED,
+                        Reason.NOT_AUTHENTICATED,
+                        "the admin token is missing or wrong, or the session has ended: send"
+                            + " 'Authorization: Bearer TOKEN' with the content of data/admin.token,"
+                            + " or a user's name and password (Basic)");
+        // No challenge for Basic: browsers would keep the password and send it with every request,
+        // those of other sites among them.
+        response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer realm=\"mortise\"");
+        return response;
+    }
+
+    /** An answer of the kernel. */
+    static FullHttpResponse of(Administration.Response answer) {
+        return of(HttpResponseStatus.valueOf(answer.status()), JSON, answer.body());
+    }
+
+    /** Sends a response, and closes the connection behind it unless it is to be kept. */
+    static ChannelFuture send(
+            ChannelHandlerContext context, boolean keepAlive, FullHttpResponse response) {
+        response.headers()
+                .set(
+                        HttpHeaderNames.CONNECTION,
+                        keepAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
+        ChannelFuture written = context.writeAndFlush(response);
+        return keepAlive ? written : written.addListener(ChannelFutureListener.CLOSE);
     }
 
     /** A JSON string (RFC 8259, section 7). */

@@ -51,10 +51,11 @@ class ResponsesTest {
     }
 
     @Test
-    void healthNeedsNoTokenAndNothingElseDoesWithoutIt() {
-        assertThat(CallerGate.isHealth("/health/live")).isTrue();
-        assertThat(CallerGate.isHealth("/health/ready")).isTrue();
-        assertThat(CallerGate.isHealth("/health/live/../../api/v1/users")).isFalse();
-        assertThat(CallerGate.isHealth("/metrics")).isFalse();
+    void theApiAndMetricsAreNotForEverybody() {
+        assertThat(CallerGate.isForEverybody("/health/live")).isTrue();
+        assertThat(CallerGate.isForEverybody("/api/v1/login")).isTrue();
+        assertThat(CallerGate.isForEverybody("/api/v1/login-links")).isFalse();
+        assertThat(CallerGate.isForEverybody("/api/v1/health")).isFalse();
+        assertThat(CallerGate.isForEverybody("/metrics")).isFalse();
     }
 }

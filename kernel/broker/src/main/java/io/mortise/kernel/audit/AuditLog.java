@@ -1,0 +1,130 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.security.Principal;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Records what people and their programs change. What can come in floods is recorded a few times a
+ * minute, so that it cannot push the changes out of the files. Any thread; blocks.
+ */
+public final class AuditLog {
+    /** What events call the bearer of the admin token, the command line and a login link. */
+    public static final String OWNER = "(owner)";
+
+    static final int MOST_REPEATING_A_MINUTE = 20;
+    private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
+    private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MOST_CHARACTERS = 512;
+    private static final int MOST_DETAILS = 4_096;
+
+    /**
+     * What happened.
+     *
+     * @param address of the peer
+     * @param protocol by which it was asked for
+     * @param method of HTTP, or the request as the protocol calls it
+     * @param path what it was done to
+     * @param details free of secrets and payloads
+     * @param status as HTTP's
+     */
+    public record Event(
+            Principal principal,
+            String address,
+            String protocol,
+            String method,
+            String path,
+            Map<String, String> query,
+            @Nullable JsonNode details,
+            int status) {}
+
+    private final AuditFiles files;
+    private final Clock clock;
+    private final Set<String> refusals = new HashSet<>();
+    private final Set<String> routines = new HashSet<>();
+    private long minuteEndNanos;
+
+    public AuditLog(AuditFiles files, Clock clock) {
+        this.files = files;
+        this.clock = clock;
+        this.minuteEndNanos = clock.nanoTime() + MINUTE_NANOS;
+    }
+
+    /** What events call a principal. */
+    public static String name(Principal principal) {
+        return principal.isBroker() ? OWNER : principal.name();
+    }
+
+    /** Records a change, or a refusal unless the same was recorded within the minute. */
+    public void record(Event event) {
+        if (event.status() < 400 || isNew(refusals, event)) {
+            write(event);
+        }
+    }
+
+    /** The same for what is done all day, such as publishing: once a minute. */
+    public void recordRoutine(Event event) {
+        if (isNew(event.status() < 400 ? routines : refusals, event)) {
+            write(event);
+        }
+    }
+
+    private synchronized boolean isNew(Set<String> seen, Event event) {
+        long now = clock.nanoTime();
+        if (now - minuteEndNanos >= 0) {
+            refusals.clear();
+            routines.clear();
+            minuteEndNanos = now + MINUTE_NANOS;
+        }
+        return seen.size() < MOST_REPEATING_A_MINUTE && seen.add(event.toString());
+    }
+
+    /** The change is made, so a full disk cannot refuse it: the event goes to the log instead. */
+    private void write(Event event) {
+        ObjectNode line = JsonNodeFactory.instance.objectNode();
+        line.put("time", clock.wallMillis());
+        line.put("user", cut(name(event.principal())));
+        line.put("owner", event.principal().isBroker());
+        line.put("tenant", event.principal().tenant().name());
+        line.put("address", event.address());
+        line.put("protocol", event.protocol());
+        line.put("method", cut(event.method()));
+        line.put("path", cut(event.path()));
+        ObjectNode query = line.putObject("query");
+        new TreeMap<>(event.query()).forEach((name, value) -> query.put(cut(name), cut(value)));
+        line.set("details", bounded(event.details()));
+        line.put("status", event.status());
+        try {
+            files.append(line);
+        } catch (IOException failed) {
+            LOG.error("The audit log cannot be written ({}): {}", failed.toString(), line);
+        }
+    }
+
+    private static @Nullable JsonNode bounded(@Nullable JsonNode details) {
+        String text = String.valueOf(details);
+        return text.length() <= MOST_DETAILS
+                ? details
+                : JsonNodeFactory.instance.objectNode().put("begins", cut(text));
+    }
+
+    private static String cut(String text) {
+        return text.length() <= MOST_CHARACTERS ? text : text.substring(0, MOST_CHARACTERS) + "...";
+    }
+}

@@ -1,0 +1,112 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.broker;
+
+import io.mortise.kernel.admin.AdminLogins;
+import io.mortise.kernel.config.Role;
+import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.SecretFile;
+import io.mortise.kernel.security.AccessRules;
+import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.security.LoginSessions;
+import io.mortise.kernel.security.MetadataUsers;
+import io.mortise.kernel.security.Roles;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.admin.Pages;
+import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.security.UserStore;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+
+/** Whether there is a console, where it is, and how people get in. Any thread. */
+final class ConsoleAccess {
+    private static final String TOKEN_FILE = "admin.token";
+    private static final String LISTENER = "admin";
+    private static final List<String> THIS_MACHINE = List.of("127.0.0.1", "0.0.0.0", "::");
+
+    private final Deque<Pages> pages = new ConcurrentLinkedDeque<>();
+    private final Listeners listeners;
+    private final CurrentConfig config;
+    private final UserStore users;
+    private final Roles roles;
+    private final AdminLogins logins;
+    private final boolean firstStart;
+
+    ConsoleAccess(
+            DiskFileLayer data,
+            PluginEnvironment environment,
+            BrokerSecurity security,
+            Listeners listeners,
+            CurrentConfig config)
+            throws IOException {
+        this.listeners = listeners;
+        this.config = config;
+        this.users = new MetadataUsers(environment.metadata());
+        this.roles = new Roles(new AccessRules(environment.metadata()));
+        this.firstStart = !data.exists(TOKEN_FILE);
+        String token =
+                SecretFile.readOrCreate(data.root().resolve(TOKEN_FILE), environment.random());
+        var sessions = new LoginSessions(environment.clock(), environment.random());
+        this.logins = new AdminLogins(token, security, sessions, roles, this::url);
+    }
+
+    AdminLogins logins() {
+        return logins;
+    }
+
+    /** During a live upgrade there are two, and the newer ones count. */
+    Registration serve(Pages offered) {
+        pages.addFirst(offered);
+        return () -> pages.remove(offered);
+    }
+
+    @Nullable Pages pages() {
+        return pages.peekFirst();
+    }
+
+    /**
+     * What a start tells its user; null without a console. Whoever reads the log can use a link in
+     * it, so there is one only at the first start, and only if no administrator could log in.
+     */
+    @Nullable String notice() {
+        String url = url();
+        if (url == null) {
+            return null;
+        }
+        return firstStart && !hasAdministrator()
+                ? "Console: "
+                        + logins.link()
+                        + " (logs in once, within an hour; 'mortise console' prints a new link)"
+                : "Console: " + url + " ('mortise console' prints a link that logs in)";
+    }
+
+    private boolean hasAdministrator() {
+        return users.all(TenantId.DEFAULT).stream()
+                .anyMatch(it -> roles.of(it.tenant(), it.name()) == Role.ADMINISTRATOR);
+    }
+
+    private @Nullable String url() {
+        if (pages.isEmpty()) {
+            return null;
+        }
+        for (Endpoint endpoint : listeners.endpoints()) {
+            if (endpoint.listener().equals(LISTENER)) {
+                String host =
+                        THIS_MACHINE.contains(endpoint.host()) ? "localhost" : endpoint.host();
+                return (config.read().listener(LISTENER).tls() == null ? "http://" : "https://")
+                        + (host.contains(":") ? "[" + host + "]" : host)
+                        + ":"
+                        + endpoint.port()
+                        + "/";
+            }
+        }
+        return null;
+    }
+}

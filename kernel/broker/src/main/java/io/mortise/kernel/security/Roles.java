@@ -1,0 +1,57 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import io.mortise.kernel.config.Role;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.AccessRule;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Reads users' roles off the rules, and changes them. Any thread. */
+public final class Roles {
+    private final AccessRules rules;
+
+    public Roles(AccessRules rules) {
+        this.rules = rules;
+    }
+
+    /** The highest role of which the user has every rule; null if of none. */
+    public @Nullable Role of(TenantId tenant, String user) {
+        List<Role> held = held(tenant, user);
+        return held.isEmpty() ? null : held.getLast();
+    }
+
+    /**
+     * Replaces a user's role in one change; its other rules stay.
+     *
+     * @param role null for none
+     * @throws IllegalArgumentException as {@link Role#rules}
+     */
+    public CompletionStage<Void> give(TenantId tenant, String user, @Nullable Role role) {
+        List<AccessRule> earlier =
+                held(tenant, user).stream()
+                        .flatMap(it -> it.rules(tenant, user).stream())
+                        .distinct()
+                        .toList();
+        return rules.change(earlier, role == null ? List.of() : role.rules(tenant, user));
+    }
+
+    private List<Role> held(TenantId tenant, String user) {
+        List<Role> held = new ArrayList<>();
+        try {
+            for (Role role : Role.values()) {
+                if (role.rules(tenant, user).stream().allMatch(it -> rules.find(it.id()) != null)) {
+                    held.add(role);
+                }
+            }
+        } catch (IllegalArgumentException cannotHaveOne) {
+            return List.of();
+        }
+        return held;
+    }
+}

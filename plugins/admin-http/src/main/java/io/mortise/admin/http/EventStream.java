@@ -1,0 +1,187 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.admin.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.admin.Administration.Caller;
+import io.mortise.spi.admin.Administration.Event;
+import io.mortise.spi.admin.Administration.Request;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Follows a resource as server-sent events, until the connection closes. It asks the kernel again
+ * when the last event is written, so a slow reader holds one event and misses none, and each
+ * question is judged anew. On the connection's event loop.
+ */
+final class EventStream {
+    private static final String TYPE = "text/event-stream";
+    private static final int MOST = 128;
+    private static final long PAUSE_AFTER_NEWS_MILLIS = 100;
+    private static final long PAUSE_MILLIS = 400;
+
+    /** About every ten seconds of silence: proxies close what is silent for long. */
+    private static final int ROUNDS_OF_SILENCE = 25;
+
+    private final ChannelHandlerContext context;
+    private final Callers callers;
+    private final Authorization shown;
+    private final Request request;
+    private @Nullable String after;
+    private boolean begun;
+    private int silentRounds;
+
+    private EventStream(
+            ChannelHandlerContext context, Callers callers, Authorization shown, Request request) {
+        this.context = context;
+        this.callers = callers;
+        this.shown = shown;
+        this.request = request;
+    }
+
+    /** Whether a request asks for events; one that takes JSON, too, gets that as ever. */
+    static boolean wanted(HttpRequest head) {
+        return head.headers().get(HttpHeaderNames.ACCEPT, "").trim().equalsIgnoreCase(TYPE);
+    }
+
+    /**
+     * Answers a request that is {@link #wanted}.
+     *
+     * @param streams the connections of the plugin that carry events
+     */
+    static void open(
+            ChannelHandlerContext context,
+            Callers callers,
+            ChannelGroup streams,
+            HttpRequest head,
+            Request request) {
+        Authorization shown = Authorization.of(head);
+        if (shown == null || streams.size() >= MOST) {
+            Responses.send(
+                    context,
+                    false,
+                    Responses.problem(
+                            HttpResponseStatus.SERVICE_UNAVAILABLE,
+                            Reason.BUSY,
+                            MOST + " streams of events are open already"));
+            return;
+        }
+        streams.add(context.channel());
+        var stream = new EventStream(context, callers, shown, request);
+        stream.after = head.headers().get("last-event-id");
+        stream.identify();
+    }
+
+    private void identify() {
+        if (!context.channel().isActive()) {
+            return;
+        }
+        Caller known = callers.known(shown);
+        if (known == null) {
+            callers.authenticate(shown, this::ask);
+        } else {
+            ask(known);
+        }
+    }
+
+    private void ask(@Nullable Caller caller) {
+        if (caller == null) {
+            end(Responses.unauthorized());
+        } else {
+            callers.administration()
+                    .follow(caller, request, after)
+                    .thenAcceptAsync(this::answered, context.executor());
+        }
+    }
+
+    private void answered(Event event) {
+        String id = event.id();
+        if (id == null && begun && event.response().status() == 503) {
+            silence(); // passes, as when a partition is opened again
+        } else if (id == null) {
+            end(Responses.of(event.response()));
+        } else if (begun && id.equals(after)) {
+            silence();
+        } else {
+            begin();
+            after = id;
+            send(
+                    event("id: " + id, Unpooled.wrappedBuffer(event.response().body())),
+                    PAUSE_AFTER_NEWS_MILLIS);
+        }
+    }
+
+    private void begin() {
+        if (!begun) {
+            begun = true;
+            var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+            head.headers()
+                    .set(HttpHeaderNames.CONTENT_TYPE, TYPE)
+                    .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
+                    .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)
+                    .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED)
+                    .set("x-accel-buffering", "no"); // nginx would hold events back
+            context.write(head);
+        }
+    }
+
+    private void silence() {
+        if (++silentRounds < ROUNDS_OF_SILENCE) {
+            again(PAUSE_MILLIS);
+        } else {
+            send(text(":\n\n"), PAUSE_MILLIS);
+        }
+    }
+
+    private void send(ByteBuf bytes, long pauseMillis) {
+        silentRounds = 0;
+        context.writeAndFlush(new DefaultHttpContent(bytes))
+                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
+                .addListener(_ -> again(pauseMillis));
+    }
+
+    private void again(long millis) {
+        if (context.channel().isActive()) {
+            context.executor().schedule(this::identify, millis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Before the first event a refusal is an ordinary response, with its status. */
+    private void end(FullHttpResponse refusal) {
+        if (begun) {
+            context.writeAndFlush(
+                            new DefaultLastHttpContent(event("event: error", refusal.content())))
+                    .addListener(ChannelFutureListener.CLOSE);
+        } else {
+            Responses.send(context, false, refusal);
+        }
+    }
+
+    /** Takes {@code json}, which is one line, with or without its end. */
+    private static ByteBuf event(String field, ByteBuf json) {
+        boolean ended = json.getByte(json.writerIndex() - 1) == '\n';
+        return Unpooled.wrappedBuffer(text(field + "\ndata: "), json, text(ended ? "\n" : "\n\n"));
+    }
+
+    private static ByteBuf text(String text) {
+        return Unpooled.wrappedBuffer(text.getBytes(UTF_8));
+    }
+}

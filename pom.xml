@@ -126,6 +126,7 @@
         <!-- Maven plugins. -->
         <bnd.version>7.3.0</bnd.version>
         <build-helper.version>3.6.1</build-helper.version>
+        <exec-maven.version>3.6.2</exec-maven.version>
         <maven-antrun.version>3.1.0</maven-antrun.version>
         <maven-archetype.version>3.4.1</maven-archetype.version>
         <maven-assembly.version>3.8.0</maven-assembly.version>
@@ -970,6 +971,11 @@
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-antrun-plugin</artifactId>
                     <version>${maven-antrun.version}</version>
+                </plugin>
+                <plugin>
+                    <groupId>org.codehaus.mojo</groupId>
+                    <artifactId>exec-maven-plugin</artifactId>
+                    <version>${exec-maven.version}</version>
                 </plugin>
                 <plugin>
                     <groupId>org.codehaus.mojo</groupId>

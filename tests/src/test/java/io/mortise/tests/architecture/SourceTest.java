@@ -16,7 +16,17 @@ import java.util.stream.Collectors;
 /** Every source file of the tree: header, names, nothing left unfinished. */
 final class SourceTest {
     private static final Set<String> SUFFIXES =
-            Set.of(".java", ".xml", ".sh", ".yaml", ".yml", ".properties");
+            Set.of(
+                    ".java",
+                    ".xml",
+                    ".sh",
+                    ".yaml",
+                    ".yml",
+                    ".properties",
+                    ".ts",
+                    ".tsx",
+                    ".css",
+                    ".mjs");
 
     /** Becomes somebody else's project, under a licence of theirs. */
     private static final String TEMPLATES = "/archetype-resources/";

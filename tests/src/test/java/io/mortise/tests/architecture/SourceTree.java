@@ -16,7 +16,7 @@ import java.util.TreeMap;
 final class SourceTree {
     static final Path ROOT = Path.of(System.getProperty("mortise.root"));
     private static final Set<String> NOT_OURS =
-            Set.of("target", ".git", ".idea", ".vscode", "data", "run");
+            Set.of("target", "node_modules", ".git", ".idea", ".vscode", "data", "run");
 
     private SourceTree() {}
 

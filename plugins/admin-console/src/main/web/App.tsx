@@ -1,0 +1,218 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+import type { ComponentType } from "preact";
+import { useEffect, useErrorBoundary, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { get, request } from "./api/client";
+import { pause, REFRESH_MILLIS, useTask } from "./api/hooks";
+import { loginNotice, me, session } from "./api/session";
+import type { Me } from "./api/types";
+import logo from "./logo.svg";
+import { Audit } from "./pages/Audit";
+import { Charts } from "./pages/Charts";
+import { Client, Clients } from "./pages/Clients";
+import { Connector, Connectors } from "./pages/Connectors";
+import { Group, Groups } from "./pages/Groups";
+import { Login, linkToken } from "./pages/Login";
+import { NewConnector } from "./pages/ConnectorForm";
+import { Overview } from "./pages/Overview";
+import { Plugins } from "./pages/Plugins";
+import { Queue, Queues } from "./pages/Queues";
+import { Rules } from "./pages/Rules";
+import { Session, Sessions } from "./pages/Sessions";
+import { Topic } from "./pages/Topic";
+import { Topics } from "./pages/Topics";
+import { Users } from "./pages/Users";
+import { href, route } from "./route";
+import { useStore } from "./store";
+import { dark, toggleTheme } from "./theme";
+import { closeDialog, Dialogs, FormDialog, openDialog } from "./ui/dialogs";
+import { Input } from "./ui/fields";
+import { Icon, type IconName } from "./ui/Icon";
+import { Empty, Page, Problem } from "./ui/layout";
+import { Text } from "./ui/Text";
+import { attempt, Toasts } from "./ui/toasts";
+
+interface Section {
+  id: IconName;
+  label: string;
+  list: ComponentType;
+  /** The page of one item, `#/ID/NAME/TAB`. */
+  item?: ComponentType<{ name: string; tab?: string }>;
+  /** Another page that belongs here, `#/OTHER`. */
+  other?: [string, ComponentType];
+}
+
+const SECTIONS: Section[] = [
+  { id: "overview", label: "Overview", list: Overview },
+  { id: "topics", label: "Topics", list: Topics, item: Topic },
+  { id: "clients", label: "Clients", list: Clients, item: Client },
+  { id: "sessions", label: "Sessions", list: Sessions, item: Session },
+  { id: "groups", label: "Consumer groups", list: Groups, item: Group },
+  { id: "queues", label: "Queues", list: Queues, item: Queue },
+  { id: "connectors", label: "Connectors", list: Connectors, item: Connector, other: ["new-connector", NewConnector] },
+  { id: "plugins", label: "Plugins", list: Plugins },
+  { id: "users", label: "Users and rules", list: Users, other: ["rules", Rules] },
+  { id: "charts", label: "Charts", list: Charts },
+  { id: "audit", label: "Audit log", list: Audit },
+];
+
+export function App() {
+  const login = useStore(session);
+  const user = useStore(me);
+  const byLink = linkToken(useStore(route));
+  const [error, setError] = useState("");
+  useLayoutEffect(() => {
+    closeDialog();
+    me.set(null);
+  }, [login?.token]);
+  // Again now and then: a role may change, and a session may end.
+  useTask(
+    async (signal) => {
+      while (login && !byLink && !signal.aborted) {
+        await get<Me>("/me", {}, signal).then(
+          (it) => me.set(it),
+          (failure) => signal.aborted || setError(failure.message),
+        );
+        await pause(me.value ? 30_000 : REFRESH_MILLIS, signal);
+      }
+    },
+    [login?.token, byLink],
+  );
+  if (!login || byLink) return <Login />;
+  if (!user)
+    return (
+      <main class="login">
+        <Problem message={error} />
+      </main>
+    );
+  return <Shell key={login.tenant} user={user} tenant={login.tenant} />;
+}
+
+function Shell({ user, tenant }: { user: Me; tenant: string }) {
+  const { path } = useStore(route);
+  const [menu, setMenu] = useState(false);
+  const main = useRef<HTMLElement>(null);
+  const section = SECTIONS.find((it) => it.id === (path[0] || "overview") || it.other?.[0] === path[0]);
+  const page = href(...path.slice(0, 2));
+  useLayoutEffect(() => {
+    setMenu(false);
+    main.current!.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, [page]);
+  useEffect(() => {
+    addEventListener("keydown", focusSearch);
+    return () => removeEventListener("keydown", focusSearch);
+  }, []);
+  return (
+    <div class="shell">
+      <header class={menu ? "side open" : "side"}>
+        <button class="skip" onClick={() => main.current!.focus()}>
+          Skip to content
+        </button>
+        <div class="brand">
+          <img src={logo} alt="" />
+          Mortise
+          <button class="quiet menu" aria-label="Menu" aria-expanded={menu} onClick={() => setMenu(!menu)}>
+            <Icon name="menu" />
+          </button>
+        </div>
+        <nav aria-label="Pages">
+          {SECTIONS.map((it) => (
+            <a href={href(it.id)} aria-current={it === section ? "page" : undefined} onClick={() => setMenu(false)}>
+              <Icon name={it.id} />
+              {it.label}
+            </a>
+          ))}
+        </nav>
+        <Account user={user} tenant={tenant} />
+      </header>
+      <main ref={main} tabIndex={-1}>
+        <Content key={page} section={section} path={path} />
+      </main>
+      <Dialogs />
+      <Toasts />
+    </div>
+  );
+}
+
+function Content({ section, path: [first, name, tab] }: { section?: Section; path: string[] }) {
+  const [bug] = useErrorBoundary((error) => console.error(error));
+  if (bug)
+    return (
+      <Page title="This page failed">
+        <Problem message={String(bug)} />
+      </Page>
+    );
+  if (!section)
+    return (
+      <Page title="Not found">
+        <Empty title="There is no such page">
+          <a href={href("overview")}>Go to the overview</a>
+        </Empty>
+      </Page>
+    );
+  if (name && section.item) return <section.item name={name} tab={tab} />;
+  const List = section.other && first === section.other[0] ? section.other[1] : section.list;
+  return <List />;
+}
+
+function focusSearch(event: KeyboardEvent) {
+  const search = document.querySelector<HTMLElement>("main .search");
+  if (event.key !== "/" || !search || (event.target as Element).closest("input, textarea, select, dialog")) return;
+  event.preventDefault();
+  search.focus();
+}
+
+function Account({ user, tenant }: { user: Me; tenant: string }) {
+  const logOut = async () => {
+    await request("POST", "/logout");
+    loginNotice.set("");
+    session.set(null);
+  };
+  return (
+    <div class="account">
+      <div class="who">
+        <strong>
+          <Text value={user.user} most={60} />
+        </strong>
+        <small>{user.owner ? "may do everything" : (user.role ?? "no role")}</small>
+      </div>
+      <button
+        class="quiet"
+        aria-label="Dark mode"
+        title="Dark mode"
+        aria-pressed={useStore(dark)}
+        onClick={toggleTheme}
+      >
+        <Icon name="theme" />
+      </button>
+      <button class="quiet" aria-label="Log out" title="Log out" onClick={() => attempt(logOut)}>
+        <Icon name="logout" />
+      </button>
+      <button class="quiet tenant" disabled={!user.owner} onClick={() => openDialog(<ChangeTenant tenant={tenant} />)}>
+        Tenant: <Text value={tenant} most={60} />
+      </button>
+    </div>
+  );
+}
+
+function ChangeTenant({ tenant }: { tenant: string }) {
+  const [name, setName] = useState(tenant);
+  const show = async () => {
+    await get("/topics", { tenant: name, limit: 1 });
+    session.set({ ...session.value!, tenant: name });
+    return `Showing tenant ${name}`;
+  };
+  return (
+    <FormDialog title="Change tenant" action="Show" onSubmit={show}>
+      <Input
+        label="Tenant"
+        required
+        hint="A name space of topics, users and queues; AMQP's virtual host."
+        value={name}
+        onChange={setName}
+      />
+    </FormDialog>
+  );
+}

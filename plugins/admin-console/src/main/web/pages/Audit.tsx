@@ -1,0 +1,119 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { useState } from "preact/hooks";
+import { useResource, useSettled } from "../api/hooks";
+import { isoTime } from "../text/format";
+import { Search } from "../ui/fields";
+import { Await, Badge, Card, Empty, Page } from "../ui/layout";
+import { Export, PAGE_ROWS, Table, useCursors } from "../ui/tables";
+import { Text, TextOr, Time } from "../ui/Text";
+
+interface AuditEvent {
+  id: number | string;
+  time: number;
+  user: string | null;
+  address: string;
+  protocol: string;
+  method: string;
+  path: string;
+  query: Record<string, string>;
+  details: unknown;
+  status: number;
+}
+
+const CSV_COLUMNS = ["time", "user", "address", "protocol", "method", "path", "query", "details", "status"];
+
+/** Names as users wrote them, not percent-encoded. */
+function resource({ path }: AuditEvent): string {
+  const below = path.replace(/^\/api\/v1/, "");
+  try {
+    return decodeURIComponent(below);
+  } catch {
+    return below;
+  }
+}
+
+function details({ query, details }: AuditEvent): string {
+  const text = (part: unknown) => (typeof part === "string" ? part : JSON.stringify(part ?? {}));
+  return [query, details]
+    .map(text)
+    .filter((it) => it && it !== "{}")
+    .join(" ");
+}
+
+export function Audit() {
+  const [typed, setTyped] = useState("");
+  const user = useSettled(typed);
+  const { cursor, pager } = useCursors(user);
+  const loaded = useResource<{ events: AuditEvent[]; older: string | number | null }>("/audit", {
+    user,
+    limit: PAGE_ROWS,
+    before: cursor,
+  });
+  const events = loaded.data?.events ?? [];
+  const exports = events.length > 0 && (
+    <Export
+      name="audit"
+      rows={async () => events}
+      columns={CSV_COLUMNS}
+      forCsv={(it) => ({ ...it, time: isoTime(it.time) })}
+    />
+  );
+  return (
+    <Page title="Audit log" about="Who changed what, newest first." actions={exports}>
+      <Card>
+        <div class="toolbar">
+          <Search label="Only this user" value={typed} onChange={setTyped} />
+        </div>
+        <Await loaded={loaded}>
+          {({ older }) => (
+            <>
+              <Table
+                label="Events"
+                rows={events}
+                rowKey={(it) => String(it.id)}
+                empty={<Empty title={user ? "Nothing was done by this user" : "Nothing has happened yet"} />}
+                columns={[
+                  ["Time", (it) => <Time millis={it.time} />],
+                  [
+                    "User",
+                    (it) => (
+                      <>
+                        <TextOr value={it.user} otherwise="unknown" most={100} />
+                        <small>
+                          <Text value={[it.protocol, it.address].filter(Boolean).join(", ")} />
+                        </small>
+                      </>
+                    ),
+                  ],
+                  [
+                    "Request",
+                    (it) => (
+                      <>
+                        <b>{it.method}</b> <Text value={resource(it)} most={300} />
+                        <small>
+                          <Text value={details(it)} most={600} />
+                        </small>
+                      </>
+                    ),
+                    "wide name mono",
+                  ],
+                  [
+                    "Result",
+                    (it) => (
+                      <Badge tone={it.status < 400 ? "good" : "bad"}>
+                        {it.status < 400 ? "done" : `refused, ${it.status}`}
+                      </Badge>
+                    ),
+                  ],
+                ]}
+              />
+              {pager(older != null && String(older))}
+            </>
+          )}
+        </Await>
+      </Card>
+    </Page>
+  );
+}

@@ -1,0 +1,189 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+import type { VNode } from "preact";
+import { change, path } from "../api/client";
+import { useResource } from "../api/hooks";
+import { actsAs } from "../api/session";
+import type { Will } from "../api/types";
+import { go, href, route, setQuery } from "../route";
+import { useStore } from "../store";
+import { count, duration, protocolName } from "../text/format";
+import { confirm } from "../ui/dialogs";
+import { Choice } from "../ui/fields";
+import { Await, Badge, Card, Empty, Facts, Page, Protocol } from "../ui/layout";
+import { LocalList, RemoteList } from "../ui/tables";
+import { Ago, Text, TextOr, Time } from "../ui/Text";
+import { Payload } from "./MessageTable";
+
+interface Row {
+  id: string | number;
+  name: string;
+  protocol: string;
+  listener: string;
+  address: string;
+  user: string | null;
+  tls: boolean;
+  since: number;
+}
+
+interface Details extends Row {
+  subscriptions: { name: string; detail: string }[];
+  inFlight: number;
+  will: Will | null;
+  details: Record<string, string>;
+}
+
+export function Clients() {
+  const protocol = useStore(route).query.get("protocol") ?? "";
+  return (
+    <Page title="Clients" about="Who is connected now, by any protocol.">
+      <RemoteList<Row>
+        name="clients"
+        label="Clients"
+        query={{ protocol }}
+        rowKey={(it) => String(it.id)}
+        filters={
+          <Choice
+            label="Protocol"
+            options={["All", "MQTT", "Kafka", "AMQP"]}
+            value={protocolName(protocol) || "All"}
+            onChange={(it) => setQuery({ protocol: it === "All" ? "" : it.toLowerCase() })}
+          />
+        }
+        empty={
+          <Empty title="No client is connected">
+            <p>
+              The <a href={href("overview")}>overview</a> has the address of each protocol.
+            </p>
+          </Empty>
+        }
+        columns={[
+          [
+            "Client",
+            (it) => (
+              <a href={href("clients", String(it.id))}>
+                <TextOr value={it.name} otherwise="without a name" most={200} />
+              </a>
+            ),
+            "name",
+          ],
+          [
+            "Protocol",
+            (it) => (
+              <>
+                <Protocol id={it.protocol} /> {it.tls && <Badge>TLS</Badge>}
+              </>
+            ),
+          ],
+          ["User", (it) => <TextOr value={it.user} otherwise="anonymous" most={100} />, "minor"],
+          ["Address", (it) => <Text value={it.address} />, "mono minor"],
+          ["Connected", (it) => <Ago millis={it.since} />],
+        ]}
+      />
+    </Page>
+  );
+}
+
+export function Client({ name: id }: { name: string }) {
+  const loaded = useResource<Details>(path`/clients/${id}`);
+  const name = loaded.data?.name || "Client";
+  const close = () =>
+    confirm(
+      "Close connection",
+      <>
+        The connection of{" "}
+        <b>
+          <Text value={name} most={200} />
+        </b>{" "}
+        is closed. The client may connect again; change its user or rules to keep it out.
+      </>,
+      async () => {
+        await change("DELETE", path`/clients/${id}`);
+        go("clients");
+        return `Closed the connection of ${name}`;
+      },
+    );
+  return (
+    <Page
+      title={name}
+      parent={["Clients", "clients"]}
+      actions={
+        loaded.data &&
+        actsAs("operator") && (
+          <button class="danger" onClick={close}>
+            Close connection
+          </button>
+        )
+      }
+    >
+      <Await loaded={loaded}>
+        {(client) => (
+          <>
+            <Card title="Connection">
+              <div class="stack">
+                <Facts
+                  rows={[
+                    ["Protocol", <Protocol id={client.protocol} />],
+                    [
+                      "Listener",
+                      <>
+                        <Text value={client.listener} /> {client.tls && <Badge>TLS</Badge>}
+                      </>,
+                    ],
+                    ["Address", <Text value={client.address} />],
+                    ["User", <TextOr value={client.user} otherwise="anonymous" />],
+                    ["Connected since", <Time millis={client.since} />],
+                    ["In flight", count(client.inFlight)],
+                    ...detailRows(client.details),
+                  ]}
+                />
+              </div>
+            </Card>
+            <Card title="Subscriptions">
+              <LocalList
+                label="Subscriptions"
+                rows={client.subscriptions}
+                empty={<Empty title="No subscriptions" />}
+                columns={[
+                  ["Name", (it) => <Text value={it.name} most={1000} />, "mono"],
+                  ["Details", (it) => <Text value={it.detail} most={1000} />],
+                ]}
+              />
+            </Card>
+            {client.will && <WillCard will={client.will} />}
+          </>
+        )}
+      </Await>
+    </Page>
+  );
+}
+
+/** What a protocol says of a client or a queue, in its own words, for `Facts`. */
+export function detailRows(details: Record<string, string>) {
+  return Object.entries(details).map(([name, value]): [string, VNode] => [name, <Text value={value} most={2000} />]);
+}
+
+export function WillCard({ will }: { will: Will }) {
+  const readable = will.value !== undefined || will.valueBase64 !== undefined;
+  return (
+    <Card title="Will">
+      <div class="stack">
+        <Facts
+          rows={[
+            [
+              "MQTT topic",
+              <code>
+                <Text value={will.topic} most={2000} />
+              </code>,
+            ],
+            ["QoS", `${will.qos}${will.retain ? ", retained" : ""}`],
+            ["Delay", duration(will.delaySeconds)],
+            !readable && ["Value", "You may not read this topic."],
+          ]}
+        />
+        {readable && <Payload of={will} file="will" />}
+      </div>
+    </Card>
+  );
+}

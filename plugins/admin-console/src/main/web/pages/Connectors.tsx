@@ -1,0 +1,318 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { useState } from "preact/hooks";
+import { change, path, request } from "../api/client";
+import { useResource } from "../api/hooks";
+import { actsAs } from "../api/session";
+import type { ConnectorRow, TaskStatus } from "../api/types";
+import { go, href } from "../route";
+import { count } from "../text/format";
+import { visible } from "../text/visible";
+import { confirm, FormDialog, openDialog } from "../ui/dialogs";
+import { Input } from "../ui/fields";
+import { Await, Card, Empty, Facts, Page, Problem, State, Tabs, Tile } from "../ui/layout";
+import { LocalList, Table } from "../ui/tables";
+import { Text, TextOr } from "../ui/Text";
+import { attempt } from "../ui/toasts";
+import { detailRows } from "./Clients";
+import { ConnectorForm } from "./ConnectorForm";
+
+const lagOf = (status: TaskStatus) => count(status.lag.reduce((sum, it) => sum + it.lag, 0));
+
+export function Connectors() {
+  return (
+    <Page
+      title="Connectors"
+      about="They carry messages to other systems, or bring them from there."
+      actions={
+        actsAs("operator") && (
+          <a class="button primary" href={href("new-connector")}>
+            Create connector
+          </a>
+        )
+      }
+    >
+      <Card>
+        <Await loaded={useResource<{ connectors: ConnectorRow[] }>("/connectors")}>
+          {({ connectors }) => (
+            <LocalList
+              label="Connectors"
+              rows={connectors}
+              rowKey={(it) => it.name}
+              searchIn={(it) => `${it.name} ${it.plugin}`}
+              empty={
+                <Empty title="No connectors">
+                  <p>
+                    Connect topics with databases, files, object stores, HTTP or other brokers. Each kind is a{" "}
+                    <a href={href("plugins")}>plugin</a>.
+                  </p>
+                </Empty>
+              }
+              columns={[
+                [
+                  "Connector",
+                  (it) => (
+                    <a href={href("connectors", it.name)}>
+                      <Text value={it.name} />
+                    </a>
+                  ),
+                  "name",
+                ],
+                ["State", (it) => <State state={it.status.state} />],
+                ["Plugin", (it) => <Text value={it.plugin} />, "minor"],
+                ["Topics", (it) => <TextOr value={it.topics.join(", ")} otherwise="–" most={100} />, "minor"],
+                ["Written", (it) => count(it.status.written), "number minor"],
+                ["Lag", (it) => lagOf(it.status), "number"],
+              ]}
+            />
+          )}
+        </Await>
+      </Card>
+    </Page>
+  );
+}
+
+const TABS = ["Status", "Positions", "Settings"];
+
+export function Connector({ name, tab }: { name: string; tab?: string }) {
+  const loaded = useResource<ConnectorRow>(path`/connectors/${name}`, {}, 2000);
+  const current = Math.max(
+    0,
+    TABS.findIndex((it) => it.toLowerCase() === tab),
+  );
+  return (
+    <Page
+      title={name}
+      parent={["Connectors", "connectors"]}
+      about={
+        loaded.data && (
+          <>
+            <State state={loaded.data.status.state} /> <Text value={loaded.data.plugin} />
+          </>
+        )
+      }
+      actions={loaded.data && actsAs("operator") && <Actions connector={loaded.data} />}
+    >
+      <Await loaded={loaded}>
+        {(connector) => (
+          <>
+            <Tabs tabs={TABS.map((it) => [it, href("connectors", name, it.toLowerCase())])} current={current} />
+            {current === 0 && <Status connector={connector} />}
+            {current === 1 && <Positions connector={connector} />}
+            {current === 2 &&
+              (actsAs("operator") ? (
+                <ConnectorForm plugin={connector.plugin} type={connector.settings.type} existing={connector} />
+              ) : (
+                <Settings connector={connector} />
+              ))}
+          </>
+        )}
+      </Await>
+    </Page>
+  );
+}
+
+type Props = { connector: ConnectorRow };
+
+function Actions({ connector: { name, paused, settings } }: Props) {
+  const post = (action: string, done: string) => () =>
+    attempt(() => change("POST", path`/connectors/${name}/${action}`), done);
+  const test = async () => {
+    const { ok, message } = await request<{ ok: boolean; message: string }>("POST", path`/connectors/${name}/test`);
+    if (!ok) throw new Error(message);
+  };
+  const remove = () =>
+    confirm(
+      "Delete connector",
+      <>
+        The connector{" "}
+        <b>
+          <Text value={name} />
+        </b>{" "}
+        stops and is deleted with its settings. What it wrote stays.
+      </>,
+      async () => {
+        await change("DELETE", path`/connectors/${name}`);
+        go("connectors");
+        return `Deleted connector ${name}`;
+      },
+    );
+  return (
+    <>
+      <button class="danger" onClick={remove}>
+        Delete
+      </button>
+      {settings["errors.deadletterqueue.topic.name"] && (
+        <button onClick={post("replay", "Dead letters are tried again")}>Replay dead letters</button>
+      )}
+      <button onClick={() => attempt(test, "It reaches the other system")}>Test connection</button>
+      <button onClick={post("restart", `Restarted ${name}`)}>Restart</button>
+      <button onClick={paused ? post("resume", `Resumed ${name}`) : post("pause", `Paused ${name}`)}>
+        {paused ? "Resume" : "Pause"}
+      </button>
+    </>
+  );
+}
+
+function Status({ connector: { name, status } }: Props) {
+  const restart = (task: number) =>
+    attempt(() => change("POST", path`/connectors/${name}/tasks/${task}/restart`), `Restarted task ${task}`);
+  return (
+    <>
+      <Problem message={status.lastError} />
+      <div class="tiles">
+        <Tile label="Written" value={count(status.written)} detail="since its tasks started" />
+        <Tile label="Rejected" value={count(status.rejected)} />
+        <Tile label="Lag" value={lagOf(status)} />
+      </div>
+      <Card title="Tasks">
+        <Table
+          label="Tasks"
+          rows={status.tasks}
+          empty={<Empty title="No task runs" />}
+          columns={[
+            ["Task", (it) => it.task],
+            ["State", (it) => <State state={it.state} />],
+            ["Last error", (it) => <TextOr value={it.lastError} otherwise="–" most={300} />, "minor"],
+            ["Written", (it) => count(it.written), "number"],
+            ["Lag", lagOf, "number"],
+            actsAs("operator") && [
+              "Action",
+              (it) => (
+                <div class="actions">
+                  <button aria-label={`Restart task ${it.task}`} onClick={() => restart(it.task)}>
+                    Restart
+                  </button>
+                </div>
+              ),
+              "number",
+            ],
+          ]}
+        />
+      </Card>
+      {status.lag.length > 0 && (
+        <Card title="Lag by partition">
+          <LocalList
+            label="Lag by partition"
+            rows={status.lag}
+            columns={[
+              [
+                "Topic",
+                (it) => (
+                  <a href={href("topics", it.topic)}>
+                    <Text value={it.topic} />
+                  </a>
+                ),
+              ],
+              ["Partition", (it) => it.partition, "number"],
+              ["Position", (it) => count(it.position), "number"],
+              ["Lag", (it) => count(it.lag), "number"],
+            ]}
+          />
+        </Card>
+      )}
+      {status.lastRejected.length > 0 && (
+        <Card title="Last rejected">
+          <div class="stack">
+            {status.lastRejected.map((it) => (
+              <p>
+                <Text value={it} most={1000} />
+              </p>
+            ))}
+          </div>
+        </Card>
+      )}
+    </>
+  );
+}
+
+function Settings({ connector }: Props) {
+  return (
+    <Card>
+      <div class="stack">
+        <Facts rows={detailRows({ topics: connector.topics.join(", "), ...connector.settings })} />
+      </div>
+    </Card>
+  );
+}
+
+function Positions({ connector: { name, paused } }: Props) {
+  const resource = path`/connectors/${name}/positions`;
+  const movable = paused && actsAs("operator");
+  const reset = () =>
+    confirm(
+      "Reset positions",
+      <>
+        When{" "}
+        <b>
+          <Text value={name} />
+        </b>{" "}
+        is resumed, it carries everything again from the start.
+      </>,
+      async () => {
+        await change("DELETE", resource);
+        return "Reset the positions";
+      },
+    );
+  const move = (partition: string, present: string) =>
+    openDialog(<MovePosition resource={resource} partition={partition} present={present} />);
+  return (
+    <Card
+      title="Positions"
+      actions={
+        movable ? (
+          <button class="danger" onClick={reset}>
+            Reset positions
+          </button>
+        ) : (
+          <small>They can be changed while the connector is paused.</small>
+        )
+      }
+    >
+      <Await loaded={useResource<{ positions: Record<string, string> }>(resource)}>
+        {({ positions }) => (
+          <LocalList
+            label="Positions"
+            rows={Object.entries(positions)}
+            empty={<Empty title="It has carried nothing yet" />}
+            columns={[
+              ["Partition", ([partition]) => <Text value={partition} most={500} />, "mono"],
+              ["Position", ([, position]) => <Text value={position} most={500} />, "mono"],
+              movable && [
+                "Action",
+                (it) => (
+                  <div class="actions">
+                    <button aria-label={`Change ${visible(it[0])}`} onClick={() => move(...it)}>
+                      Change
+                    </button>
+                  </div>
+                ),
+                "number",
+              ],
+            ]}
+          />
+        )}
+      </Await>
+    </Card>
+  );
+}
+
+function MovePosition({ resource, partition, present }: { resource: string; partition: string; present: string }) {
+  const [position, setPosition] = useState(present);
+  const save = async () => {
+    await change("PATCH", resource, { positions: { [partition]: position } });
+    return "Changed the position";
+  };
+  return (
+    <FormDialog title="Change position" action="Save" onSubmit={save}>
+      <Input
+        label={partition}
+        required
+        hint="A sink takes an offset, earliest or latest; a source the words of its other system."
+        value={position}
+        onChange={setPosition}
+      />
+    </FormDialog>
+  );
+}

@@ -1,0 +1,364 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { useEffect, useRef, useState } from "preact/hooks";
+import { change, path, request } from "../api/client";
+import { useResource } from "../api/hooks";
+import { actsAs } from "../api/session";
+import { toBase64 } from "../text/bytes";
+import { visible } from "../text/visible";
+import { confirm, FormDialog, openDialog } from "../ui/dialogs";
+import { Checkbox } from "../ui/fields";
+import { Icon } from "../ui/Icon";
+import { Await, Badge, Card, Facts, Note, Page, State } from "../ui/layout";
+import { Table } from "../ui/tables";
+import { Text, TextOr } from "../ui/Text";
+import { attempt } from "../ui/toasts";
+
+interface Plugin {
+  id: string;
+  kind: string;
+  version: string;
+  state: string;
+  capabilities: string[];
+  shipped: boolean;
+  signer: string | null;
+  reason: string | null;
+  note: string | null;
+}
+
+interface Plan {
+  action: "install" | "upgrade" | "downgrade" | "same";
+  id: string;
+  kind: string;
+  version: string;
+  installedVersion: string | null;
+  licence: string;
+  capabilities: string[];
+  newCapabilities: string[];
+  listeners: string[];
+  upgrade: "live" | "restart";
+  usedBy: string[];
+}
+
+interface Verdict {
+  faults: string[];
+  signer?: string | null;
+  plan: Plan | null;
+}
+
+/** A bundle to install: a file with its name and signature, or the id of one that came with the broker. */
+interface Bundle {
+  jar?: File;
+  query: { file?: string; signature?: string; id?: string };
+}
+
+const SIGNATURE_BYTES = 64;
+
+async function review(bundle: Bundle) {
+  const verdict = await request<Verdict>("POST", "/plugins/verify", bundle.jar, bundle.query);
+  openDialog(<Review bundle={bundle} {...verdict} />);
+}
+
+async function bundleOf(files: File[]): Promise<Bundle> {
+  const signatures = files.filter((it) => /\.sig$/i.test(it.name));
+  const jars = files.filter((it) => !signatures.includes(it));
+  if (jars.length !== 1 || signatures.length > 1)
+    throw new Error("Choose one bundle (.jar), and with it its signature (.sig) if it has one.");
+  const [jar, sig] = [jars[0], signatures[0]];
+  if (sig && sig.size > 4 * SIGNATURE_BYTES)
+    throw new Error(`${sig.name} is too long for a signature: ${SIGNATURE_BYTES} bytes, or their base64.`);
+  const signature =
+    sig &&
+    (sig.size === SIGNATURE_BYTES
+      ? toBase64(new Uint8Array(await sig.arrayBuffer()))
+      : (await sig.text()).replace(/\s/g, ""));
+  return { jar, query: { file: jar.name, signature } };
+}
+
+export function Plugins() {
+  const administrator = actsAs("administrator");
+  return (
+    <Page title="Plugins" about="Protocols, storage, logins and connectors come and go while the broker runs.">
+      {administrator && <DropZone />}
+      <Await loaded={useResource<{ plugins: Plugin[]; offered: string[] }>("/plugins")}>
+        {({ plugins, offered }) => (
+          <>
+            <Card title="Installed">
+              <Table
+                label="Installed plugins"
+                rows={plugins}
+                rowKey={(it) => it.id}
+                columns={[
+                  [
+                    "Plugin",
+                    (it) => (
+                      <>
+                        <b>
+                          <Text value={it.id} />
+                        </b>{" "}
+                        {it.capabilities.map((name) => (
+                          <Badge>{name}</Badge>
+                        ))}
+                        {[it.reason, it.note].map(
+                          (text) =>
+                            text && (
+                              <small>
+                                <Text value={text} most={500} />
+                              </small>
+                            ),
+                        )}
+                      </>
+                    ),
+                    "name",
+                  ],
+                  ["Kind", (it) => it.kind, "minor"],
+                  ["Version", (it) => <Text value={it.version} />, "minor"],
+                  [
+                    "Origin",
+                    (it) =>
+                      it.signer ? (
+                        <>
+                          signed by <Text value={it.signer} />
+                        </>
+                      ) : it.shipped ? (
+                        "shipped"
+                      ) : (
+                        "unsigned"
+                      ),
+                    "minor",
+                  ],
+                  ["State", (it) => <State state={it.state} />],
+                  administrator && ["Actions", (it) => <Actions plugin={it} />, "number"],
+                ]}
+              />
+            </Card>
+            {offered.length > 0 && (
+              <Card title="Came with the broker, not installed">
+                <Table
+                  label="Plugins that came with the broker"
+                  rows={offered}
+                  rowKey={(id) => id}
+                  columns={[
+                    [
+                      "Plugin",
+                      (id) => (
+                        <b>
+                          <Text value={id} />
+                        </b>
+                      ),
+                    ],
+                    administrator && [
+                      "Action",
+                      (id) => (
+                        <div class="actions">
+                          <button
+                            aria-label={`Install ${visible(id)}`}
+                            onClick={() => attempt(() => review({ query: { id } }))}
+                          >
+                            Install
+                          </button>
+                        </div>
+                      ),
+                      "number",
+                    ],
+                  ]}
+                />
+              </Card>
+            )}
+          </>
+        )}
+      </Await>
+    </Page>
+  );
+}
+
+/** Takes files that are dropped anywhere on the page, or chosen. */
+function DropZone() {
+  const input = useRef<HTMLInputElement>(null);
+  const [over, setOver] = useState(false);
+  const [busy, setBusy] = useState(false);
+  const take = async (files: File[]) => {
+    if (!files.length) return;
+    setBusy(true);
+    await attempt(async () => review(await bundleOf(files)));
+    setBusy(false);
+  };
+  useEffect(() => {
+    const listening = new AbortController();
+    const onDrag = (event: DragEvent) => {
+      event.preventDefault();
+      setOver(event.type === "dragover");
+      if (event.type === "drop") void take([...event.dataTransfer!.files]);
+    };
+    for (const type of ["dragover", "dragleave", "drop"] as const) addEventListener(type, onDrag, listening);
+    return () => listening.abort();
+  }, []);
+  const chosen = () => {
+    void take([...input.current!.files!]);
+    input.current!.value = "";
+  };
+  return (
+    <div class={over ? "drop over" : "drop"}>
+      <Icon name="upload" />
+      <p role="status">
+        <strong>{busy ? "Checking the bundle…" : "Drop a bundle here"}</strong>{" "}
+        {!busy && "with its .sig, if it has one. You see what would change first."}
+      </p>
+      <button disabled={busy} onClick={() => input.current!.click()}>
+        Choose a file
+      </button>
+      <input ref={input} type="file" accept=".jar,.sig" multiple hidden onChange={chosen} />
+    </div>
+  );
+}
+
+const ACTIONS = { install: "Install", upgrade: "Upgrade", downgrade: "Downgrade", same: "Replace" };
+
+function Review({ bundle, faults, signer, plan }: Verdict & { bundle: Bundle }) {
+  const action = ACTIONS[plan?.action ?? "install"];
+  const list = (texts: string[]) =>
+    texts.map((it) => (
+      <div>
+        <Text value={it} />
+      </div>
+    ));
+  const install = async () => {
+    const plugin = await change<Plugin>("POST", "/plugins", bundle.jar, {
+      ...bundle.query,
+      upgrade: plan!.action !== "install" || undefined,
+    });
+    return [`${plugin.id} ${plugin.version} is ${plugin.state.toLowerCase()}`, plugin.reason, plugin.note]
+      .filter(Boolean)
+      .join(": ");
+  };
+  return (
+    <FormDialog title={`${action} plugin`} action={action} disabled={!plan} onSubmit={install}>
+      {plan && (
+        <Facts
+          rows={[
+            [
+              "Plugin",
+              <>
+                <b>
+                  <Text value={plan.id} />
+                </b>{" "}
+                ({plan.kind})
+              </>,
+            ],
+            [
+              "Version",
+              <>
+                {plan.installedVersion && (
+                  <>
+                    <Text value={plan.installedVersion} /> →{" "}
+                  </>
+                )}
+                <Text value={plan.version} />
+              </>,
+            ],
+            ["Licence", <TextOr value={plan.licence} otherwise="not stated" />],
+            [
+              "Signed by",
+              <TextOr
+                value={signer}
+                otherwise={bundle.jar ? "nobody" : "needs no signature: it came with the broker"}
+              />,
+            ],
+            plan.capabilities.length > 0 && [
+              "Capabilities",
+              plan.capabilities.map((it) => (
+                <div>
+                  {it} {plan.newCapabilities.includes(it) && <Badge tone="warning">new</Badge>}
+                </div>
+              )),
+            ],
+            plan.listeners.length > 0 && ["Listeners", list(plan.listeners)],
+            plan.usedBy.length > 0 && ["In use by", list(plan.usedBy)],
+            [
+              "Takes effect",
+              plan.action !== "install" && plan.upgrade === "restart"
+                ? "at the next start of the broker"
+                : "at once, while the broker runs",
+            ],
+          ]}
+        />
+      )}
+      {faults.length > 0 && <Note tone="bad">{list(faults)}</Note>}
+      {plan && bundle.jar && (
+        <Note tone="warning">
+          A plugin runs inside the broker and can do all that the broker can. Install only what you trust.
+        </Note>
+      )}
+    </FormDialog>
+  );
+}
+
+/** What the user must know before a plugin goes. */
+function consequence({ id, kind }: Plugin): string {
+  if (kind === "admin") return `This console may stop working; the command line brings ${visible(id)} back.`;
+  return (
+    {
+      protocol: "Its clients are disconnected.",
+      connector: "Its connectors wait until it runs again.",
+      auth: "Its users cannot log in.",
+    }[kind] ?? ""
+  );
+}
+
+function Actions({ plugin }: { plugin: Plugin }) {
+  const { id } = plugin;
+  const stop = () =>
+    confirm(
+      "Stop plugin",
+      <>
+        <b>
+          <Text value={id} />
+        </b>{" "}
+        stays stopped, also over a restart. {consequence(plugin)}
+      </>,
+      async () => {
+        await change("POST", path`/plugins/${id}/stop`);
+        return `Stopped ${id}`;
+      },
+    );
+  const start = () =>
+    attempt(async () => {
+      const { state, reason } = await change<Plugin>("POST", path`/plugins/${id}/start`);
+      if (state !== "ACTIVE") throw new Error(`${id} is ${state.toLowerCase()}: ${reason}`);
+    }, `Started ${id}`);
+  const toggle = plugin.state === "ACTIVE" ? "Stop" : "Start";
+  return (
+    <div class="actions">
+      <button aria-label={`${toggle} ${visible(id)}`} onClick={toggle === "Stop" ? stop : start}>
+        {toggle}
+      </button>
+      <button aria-label={`Remove ${visible(id)}`} onClick={() => openDialog(<Remove plugin={plugin} />)}>
+        Remove
+      </button>
+    </div>
+  );
+}
+
+function Remove({ plugin }: { plugin: Plugin }) {
+  const [force, setForce] = useState(false);
+  const remove = async () => {
+    await change("DELETE", path`/plugins/${plugin.id}`, undefined, { force: force || undefined });
+    return `Removed ${plugin.id}`;
+  };
+  return (
+    <FormDialog title="Remove plugin?" action="Remove plugin" danger onSubmit={remove}>
+      <p>
+        <b>
+          <Text value={plugin.id} />
+        </b>{" "}
+        is stopped and uninstalled. {consequence(plugin)}
+      </p>
+      <Checkbox
+        label="Also if topics or connectors need it; they wait until it is back"
+        checked={force}
+        onChange={setForce}
+      />
+    </FormDialog>
+  );
+}

@@ -1,0 +1,201 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { useState } from "preact/hooks";
+import { change, path } from "../api/client";
+import { useResource } from "../api/hooks";
+import { LISTED_VALUE_BYTES } from "../api/messages";
+import { actsAs } from "../api/session";
+import type { Message } from "../api/types";
+import { href } from "../route";
+import { count, plural } from "../text/format";
+import { confirm, Dialog, FormDialog, openDialog } from "../ui/dialogs";
+import { Input } from "../ui/fields";
+import { Await, Badge, Card, Empty, Facts, Page, Tile } from "../ui/layout";
+import { PAGE_ROWS, RemoteList } from "../ui/tables";
+import { Ago, Text } from "../ui/Text";
+import { detailRows } from "./Clients";
+import { ExportMessages, MessageTable } from "./MessageTable";
+
+interface Row {
+  name: string;
+  durable: boolean;
+  ready: number;
+  unacknowledged: number;
+  delayed: number;
+  consumers: number;
+  oldest: number | null;
+}
+
+interface Details extends Row {
+  filters: string[];
+  details: Record<string, string>;
+}
+
+interface Replayed {
+  replayed: number;
+  skipped: number;
+  skippedBecause: Record<string, number>;
+}
+
+export function Queues() {
+  return (
+    <Page title="Queues" about="AMQP queues and MQTT shared subscriptions: each message goes to one consumer.">
+      <RemoteList<Row>
+        name="queues"
+        label="Queues"
+        rowKey={(it) => it.name}
+        empty={
+          <Empty title="No queues">
+            <p>
+              A queue appears when an AMQP client declares one, or an MQTT client subscribes to $share/GROUP/FILTER.
+            </p>
+          </Empty>
+        }
+        columns={[
+          [
+            "Queue",
+            (it) => (
+              <>
+                <a href={href("queues", it.name)}>
+                  <Text value={it.name} />
+                </a>{" "}
+                {!it.durable && <Badge>transient</Badge>}
+              </>
+            ),
+            "name",
+          ],
+          ["Oldest message", (it) => <Ago millis={it.oldest} />, "minor"],
+          ["Ready", (it) => count(it.ready), "number"],
+          ["Unacknowledged", (it) => count(it.unacknowledged), "number minor"],
+          ["Delayed", (it) => count(it.delayed), "number minor"],
+          ["Consumers", (it) => count(it.consumers), "number"],
+        ]}
+      />
+    </Page>
+  );
+}
+
+export function Queue({ name }: { name: string }) {
+  const loaded = useResource<Details>(path`/queues/${name}`);
+  const first = useResource<{ messages: Message[] }>(path`/queues/${name}/messages`, {
+    limit: PAGE_ROWS,
+    valueBytes: LISTED_VALUE_BYTES,
+  });
+  const messages = first.data?.messages ?? [];
+  const purge = () =>
+    confirm(
+      "Purge queue",
+      <>
+        The messages that are ready in{" "}
+        <b>
+          <Text value={name} />
+        </b>
+        , now {count(loaded.data!.ready)}, are removed without being delivered.
+      </>,
+      async () => {
+        const { purged } = await change<{ purged: number }>("POST", path`/queues/${name}/purge`);
+        return `Purged ${plural(purged, "message")}`;
+      },
+    );
+  const actions = loaded.data && actsAs("operator") && (
+    <>
+      <button class="danger" onClick={purge}>
+        Purge
+      </button>
+      {messages.some((it) => it.death) && (
+        <button class="primary" onClick={() => openDialog(<Replay queue={name} />)}>
+          Replay dead letters
+        </button>
+      )}
+    </>
+  );
+  return (
+    <Page title={name} parent={["Queues", "queues"]} actions={actions}>
+      <Await loaded={loaded}>
+        {(queue) => (
+          <>
+            <div class="tiles">
+              <Tile label="Ready" value={count(queue.ready)} />
+              <Tile label="Unacknowledged" value={count(queue.unacknowledged)} />
+              <Tile label="Delayed" value={count(queue.delayed)} />
+              <Tile label="Consumers" value={count(queue.consumers)} />
+            </div>
+            <Card
+              title="First messages"
+              actions={
+                messages.length > 0 && (
+                  <>
+                    <small>Looking takes nothing from the queue.</small>
+                    <ExportMessages name={name} messages={messages} />
+                  </>
+                )
+              }
+            >
+              <Await loaded={first}>
+                {() => <MessageTable messages={messages} empty={<Empty title="No message is ready" />} />}
+              </Await>
+            </Card>
+            <Card title="Definition">
+              <div class="stack">
+                <Facts
+                  rows={[
+                    ["Durable", queue.durable ? "yes" : "no"],
+                    ...detailRows(queue.details),
+                    queue.filters.length > 0 && [
+                      "Reads",
+                      queue.filters.map((it) => (
+                        <div>
+                          <code>
+                            <Text value={it} />
+                          </code>
+                        </div>
+                      )),
+                    ],
+                  ]}
+                />
+              </div>
+            </Card>
+          </>
+        )}
+      </Await>
+    </Page>
+  );
+}
+
+function Replay({ queue }: { queue: string }) {
+  const [limit, setLimit] = useState("");
+  const replay = async () => {
+    const result = await change<Replayed>("POST", path`/queues/${queue}/replay`, {
+      limit: limit ? Number(limit) : undefined,
+    });
+    if (!result.skipped) return `Replayed ${plural(result.replayed, "message")}`;
+    openDialog(<Skipped {...result} />);
+  };
+  return (
+    <FormDialog title="Replay dead letters" action="Replay" onSubmit={replay}>
+      <p>
+        Dead letters leave{" "}
+        <b>
+          <Text value={queue} />
+        </b>{" "}
+        and go back to the queue in which they died.
+      </p>
+      <Input label="At most" digits placeholder="all" value={limit} onChange={setLimit} />
+    </FormDialog>
+  );
+}
+
+function Skipped({ replayed, skippedBecause }: Replayed) {
+  return (
+    <Dialog title={`Replayed ${plural(replayed, "message")}`}>
+      <div class="stack">
+        {Object.entries(skippedBecause).map(([reason, number]) => (
+          <p>
+            {plural(number, "message")} stayed: <Text value={reason} />
+          </p>
+        ))}
+      </div>
+    </Dialog>
+  );
+}

@@ -1,0 +1,30 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Reads lines of a step's name and its arguments, percent-encoded and joined by blanks, and answers each
+// with "step: ok" or "step: failed". A step also fails by what the browser complained of meanwhile.
+
+import { createInterface } from "node:readline";
+import * as actions from "./actions.mjs";
+import { browser, complaints, page } from "./browser.mjs";
+import * as hostile from "./hostile.mjs";
+import * as logins from "./logins.mjs";
+import * as messages from "./messages.mjs";
+import * as walks from "./walks.mjs";
+
+const steps = { ...actions, ...hostile, ...logins, ...messages, ...walks };
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const [name, ...words] = line.split(" ").map(decodeURIComponent);
+  try {
+    await steps[name](...words);
+    if (complaints.length) throw new Error("the browser complained");
+    console.log("step: ok");
+  } catch (error) {
+    console.log(error, complaints.splice(0), `at ${page.url()}; see tests/target/clients/console/failed-${name}.png`);
+    await page.screenshot({ path: `failed-${name}.png` }).catch(() => {});
+    await page.keyboard.press("Escape");
+    console.log("step: failed");
+  }
+}
+await browser.close();

@@ -77,6 +77,14 @@ public interface Partition {
     }
 
     /**
+     * The greatest timestamp of a record in the log, in milliseconds since 1970; -1 if it has none.
+     * Asks the engine as {@link #sizeInBytes} does, and reads nothing.
+     */
+    default long maxTimestampMillis() {
+        return -1; // of a partition that keeps nothing
+    }
+
+    /**
      * What the log consists of, oldest first, the one that is appended to last: the topic's storage
      * engine may have been changed, and what is older stays where it is until retention lets it go.
      * Asks the engines, as {@link #sizeInBytes} does; empty while no log is open.

@@ -97,6 +97,18 @@ public final class AdminCall {
         return new Query(request.query());
     }
 
+    /** The query of a route that has always passed over parameters which it does not know. */
+    Query anyQuery() {
+        return new Query(request.query());
+    }
+
+    /** As {@link #body}, where no body is as good as an empty object. */
+    Body optionalBody(String... members) {
+        return request.body().length == 0
+                ? new Body(AdminJson.MAPPER.createObjectNode())
+                : body(members);
+    }
+
     /** The body, which may have these members and no others. */
     public Body body(String... members) {
         Body body = new Body(parsed());

@@ -4,61 +4,146 @@ package io.mortise.kernel.admin;
 
 import io.mortise.kernel.listener.Client;
 import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.session.SessionContents;
+import io.mortise.kernel.session.SessionDirectory;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Subscription;
+import io.mortise.spi.protocol.ConnectedClient.Activity;
+import io.mortise.spi.protocol.ConnectedClient.Source;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
-/** {@code /clients}: who is connected, by whichever protocol. */
+/** {@code /clients}: who is connected, by whichever protocol, and what each does. */
 public final class ClientRoutes {
-    private static final String PROTOCOL = "protocol-";
-
     private final Listeners listeners;
+    private final SessionDirectory sessions;
 
-    private ClientRoutes(Listeners listeners) {
+    private ClientRoutes(Listeners listeners, SessionDirectory sessions) {
         this.listeners = listeners;
+        this.sessions = sessions;
     }
 
-    /** Adds the route. */
-    public static void add(AdminRouter router, Listeners listeners) {
-        router.route(
-                "GET",
-                "/clients",
-                Right.toBroker(Operation.DESCRIBE),
-                new ClientRoutes(listeners)::list);
+    /** Adds the routes. */
+    public static void add(AdminRouter router, Listeners listeners, SessionDirectory sessions) {
+        var routes = new ClientRoutes(listeners, sessions);
+        Right describe = Right.toBroker(Operation.DESCRIBE);
+        router.route("GET", "/clients", describe, routes::list);
+        router.route("GET", "/clients/{id}", describe, routes::details);
+        router.route("DELETE", "/clients/{id}", Right.toEndClients(), routes::close);
     }
 
     private Object list(AdminCall call) {
-        TenantId tenant = call.tenant();
-        Page<Client> page = Page.of(call);
-        listeners.eachClient(
+        AdminCall.Query query = call.query("limit", "after", "search", "protocol");
+        String protocol = query.text("protocol");
+        Page<Client> page = Page.of(query);
+        each(
+                call,
                 client -> {
-                    if (tenantOf(client.principal()).equals(tenant)) {
+                    boolean speaks =
+                            protocol.isEmpty()
+                                    || protocol.equalsIgnoreCase(
+                                            RunningProtocols.name(client.plugin()));
+                    if (speaks && found(page, client)) {
                         page.offer(client.name() + "\0" + client.id(), client);
                     }
                 });
         return page.answer("clients", ClientRoutes::row);
     }
 
-    private static TenantId tenantOf(@Nullable Principal principal) {
-        return principal == null ? TenantId.DEFAULT : principal.tenant();
+    private static boolean found(Page<Client> page, Client client) {
+        String user = user(client);
+        return page.matches(client.name())
+                || page.matches(client.address())
+                || user != null && page.matches(user);
     }
 
-    private static Object row(Client client) {
+    /** Shows the clients of the request's tenant; those not known yet are the default one's. */
+    private void each(AdminCall call, Consumer<Client> visitor) {
+        TenantId tenant = call.tenant();
+        listeners.eachClient(
+                client -> {
+                    Principal principal = client.principal();
+                    if (tenant.equals(principal == null ? TenantId.DEFAULT : principal.tenant())) {
+                        visitor.accept(client);
+                    }
+                });
+    }
+
+    private Client client(AdminCall call) {
+        String id = call.variable("id");
+        List<Client> found = new ArrayList<>();
+        each(
+                call,
+                client -> {
+                    if (client.id().equals(id)) {
+                        found.add(client);
+                    }
+                });
+        if (found.isEmpty()) {
+            throw new RefusedException(
+                    Reason.UNKNOWN_RESOURCE, "no client of id '" + id + "' is connected");
+        }
+        return found.getFirst();
+    }
+
+    private Object details(AdminCall call) {
+        Client client = client(call);
+        Activity activity = client.control().activity().toCompletableFuture().join();
+        SessionContents session =
+                activity.session() == null
+                        ? new SessionContents(List.of(), List.of(), null)
+                        : sessions.contents(call.tenant(), activity.session());
+        List<Source> subscriptions = new ArrayList<>(activity.subscriptions());
+        session.subscriptions().forEach(it -> subscriptions.add(source(it)));
+        Map<String, @Nullable Object> row = row(client);
+        row.put("subscriptions", subscriptions);
+        row.put("inFlight", activity.inFlight() + session.inFlight().size());
+        row.put("will", SessionRoutes.will(call, session.will()));
+        row.put("details", activity.details());
+        return row;
+    }
+
+    private static Source source(Subscription subscription) {
+        return new Source(
+                subscription.filter().text(),
+                "QoS "
+                        + subscription.maximumQos()
+                        + (subscription.noLocal() ? ", no local" : "")
+                        + (subscription.retainAsPublished() ? ", retain as published" : ""));
+    }
+
+    private @Nullable Object close(AdminCall call) {
+        client(call)
+                .control()
+                .close("an operator has closed the connection")
+                .toCompletableFuture()
+                .join();
+        return null;
+    }
+
+    private static @Nullable String user(Client client) {
         Principal principal = client.principal();
-        String plugin = client.plugin();
-        Map<String, Object> row = new LinkedHashMap<>();
+        return principal == null || principal.anonymous() ? null : principal.name();
+    }
+
+    private static Map<String, @Nullable Object> row(Client client) {
+        Map<String, @Nullable Object> row = new LinkedHashMap<>();
+        row.put("id", client.id());
         row.put("name", client.name());
-        row.put(
-                "protocol",
-                plugin.startsWith(PROTOCOL) ? plugin.substring(PROTOCOL.length()) : plugin);
+        row.put("protocol", RunningProtocols.name(client.plugin()));
         row.put("listener", client.listener());
         row.put("address", client.address());
-        row.put("user", principal == null || principal.anonymous() ? null : principal.name());
+        row.put("user", user(client));
         row.put("tls", client.encrypted());
         row.put("since", client.sinceMillis());
         return row;

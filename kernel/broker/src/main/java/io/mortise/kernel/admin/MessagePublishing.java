@@ -34,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 final class MessagePublishing {
     private static final byte AT_MOST_ONCE = 0;
     private static final byte AT_LEAST_ONCE = 1;
+    private static final byte EXACTLY_ONCE = 2;
     private static final long MOST_EXPIRY_SECONDS = 0xFFFF_FFFFL;
 
     private final Topics topics;
@@ -44,7 +45,7 @@ final class MessagePublishing {
         this.publisher = publisher;
     }
 
-    /** Answers when all are as durable as their topics ask. */
+    /** Answers when all are as durable as their topics ask; those of QoS 0 have their place. */
     Object publish(AdminCall call) {
         List<AdminCall.Body> bodies =
                 call.bodies(
@@ -55,6 +56,7 @@ final class MessagePublishing {
                         "value",
                         "valueBase64",
                         "headers",
+                        "qos",
                         "retain",
                         "expirySeconds");
         List<Draft> drafts = bodies.stream().map(Draft::of).toList(); // all are checked first
@@ -111,15 +113,14 @@ final class MessagePublishing {
                             address,
                             Unpooled.wrappedBuffer(value),
                             draft.headers,
-                            // what begins with $ is not kept, and cannot be promised
-                            draft.topic.startsWith("$") ? AT_MOST_ONCE : AT_LEAST_ONCE,
+                            draft.qos,
                             draft.retain,
                             draft.expirySeconds));
         }
-        if (draft.retain || draft.expirySeconds >= 0) {
+        if (draft.retain || draft.expirySeconds >= 0 || draft.qos != AT_LEAST_ONCE) {
             throw AdminCall.invalid(
                     "'retain' and 'expirySeconds' need a value, a key that is a part of an MQTT"
-                            + " topic, and no 'partition'");
+                            + " topic, and no 'partition'; so does a 'qos' other than 1");
         }
         Topic topic = topic(call, draft.topic);
         if (draft.partition >= topic.partitionCount()) {
@@ -157,6 +158,7 @@ final class MessagePublishing {
             int partition,
             byte @Nullable [] value,
             List<Header> headers,
+            byte qos,
             boolean retain,
             long expirySeconds) {
         static Draft of(AdminCall.Body body) {
@@ -174,7 +176,23 @@ final class MessagePublishing {
                                 + " the topic alone");
             }
             return new Draft(
-                    topic, key, partition, value, headers(body), body.flag("retain"), expiry(body));
+                    topic,
+                    key,
+                    partition,
+                    value,
+                    headers(body),
+                    qos(body, topic),
+                    body.flag("retain"),
+                    expiry(body));
+        }
+
+        private static byte qos(AdminCall.Body body, String topic) {
+            // What begins with $ is not kept, and cannot be promised.
+            int qos = body.integer("qos", topic.startsWith("$") ? AT_MOST_ONCE : AT_LEAST_ONCE);
+            if (qos < AT_MOST_ONCE || qos > EXACTLY_ONCE) {
+                throw AdminCall.invalid("'qos' is 0, 1 or 2, not " + qos);
+            }
+            return (byte) qos;
         }
 
         private static long expiry(AdminCall.Body body) {

@@ -64,6 +64,7 @@ public final class MessageRoutes {
                 call.query(
                         "topic",
                         "key",
+                        "contains",
                         "partition",
                         "from",
                         "limit",
@@ -72,10 +73,11 @@ public final class MessageRoutes {
                         "wait");
         MessageSelection selection =
                 MessageSelection.of(
-                        topics,
-                        call,
-                        query.text("topic"),
-                        query.has("key") ? query.text("key").getBytes(UTF_8) : null);
+                                topics,
+                                call,
+                                query.text("topic"),
+                                query.has("key") ? query.text("key").getBytes(UTF_8) : null)
+                        .containing(query.text("contains").getBytes(UTF_8));
         var wanted =
                 new Query(
                         partitions(selection.topic(), query),
@@ -100,6 +102,7 @@ public final class MessageRoutes {
                         .toList());
         answer.put("next", text(found.next()));
         answer.put("end", found.end());
+        answer.put("partial", found.partial());
         return answer;
     }
 
@@ -175,7 +178,8 @@ public final class MessageRoutes {
                 .collect(Collectors.joining(","));
     }
 
-    private static Map<String, Object> row(Topic topic, BrowsedMessage message, int valueBytes) {
+    /** A message, with its value cut to {@code valueBytes}. */
+    static Map<String, Object> row(Topic topic, BrowsedMessage message, int valueBytes) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("topic", topic.name());
         row.put("partition", message.partition());
@@ -195,6 +199,7 @@ public final class MessageRoutes {
         }
         row.put("headers", headers);
         row.put("retained", message.retained());
+        row.put("qos", message.qos());
         if (message.expirySeconds() >= 0) {
             row.put("expirySeconds", message.expirySeconds());
         }

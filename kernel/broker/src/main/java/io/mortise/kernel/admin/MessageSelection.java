@@ -43,6 +43,13 @@ record MessageSelection(Topic topic, Predicate<Match> wanted) {
                                         Operation.READ, ResourceType.TOPIC, match.address()));
     }
 
+    /** Those of them that have these bytes in key, value or headers; all for none. */
+    MessageSelection containing(byte[] bytes) {
+        return bytes.length == 0
+                ? this
+                : new MessageSelection(topic, match -> match.contains(bytes) && wanted.test(match));
+    }
+
     private static MessageSelection named(
             Topics topics, AdminCall call, String name, byte @Nullable [] key) {
         Topic whole = topics.find(call.tenant(), name);

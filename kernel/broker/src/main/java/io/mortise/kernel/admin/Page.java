@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -20,18 +21,39 @@ final class Page<T> {
 
     private final String after;
     private final int limit;
+    private final String search;
     private final TreeMap<String, T> items = new TreeMap<>();
     private boolean more;
 
-    private Page(String after, int limit) {
-        this.after = after;
-        this.limit = limit;
+    private Page(AdminCall.Query query, int usualLimit) {
+        this.after = query.text("after");
+        this.limit = (int) query.number("limit", usualLimit, 1, MOST);
+        this.search = query.text("search").toLowerCase(Locale.ROOT);
     }
 
-    /** As {@code ?limit=} and {@code ?after=} ask; further parameters may be named. */
+    /** As {@code ?limit=}, {@code ?after=} and {@code ?search=} ask, and no other parameter. */
     static <T> Page<T> of(AdminCall call) {
-        AdminCall.Query query = call.query("limit", "after");
-        return new Page<>(query.text("after"), (int) query.number("limit", DEFAULT, 1, MOST));
+        return of(call.query("limit", "after", "search"));
+    }
+
+    /** The same of a query that has others, too. */
+    static <T> Page<T> of(AdminCall.Query query) {
+        return new Page<>(query, DEFAULT);
+    }
+
+    /** The same; without {@code ?limit=} the whole list. */
+    static <T> Page<T> orAll(AdminCall.Query query) {
+        return new Page<>(query, Integer.MAX_VALUE);
+    }
+
+    /** Whether it has what is searched for, in whichever case. */
+    boolean matches(String text) {
+        return search.isEmpty() || text.toLowerCase(Locale.ROOT).contains(search);
+    }
+
+    /** Whether an item of that key would be taken: asked first, it spares asking the rules. */
+    boolean wants(String key) {
+        return key.compareTo(after) > 0 && (!more || key.compareTo(items.lastKey()) < 0);
     }
 
     /**
@@ -40,7 +62,7 @@ final class Page<T> {
      * @param key unique, never empty
      */
     void offer(String key, T item) {
-        if (key.compareTo(after) <= 0) {
+        if (!wants(key)) {
             return;
         }
         items.put(key, item);

@@ -2,11 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import io.mortise.kernel.delivery.MessageBrowser;
+import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueCounts;
-import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
@@ -14,26 +15,91 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** {@code /queues}: what waits in each, and for whom. */
+/** {@code /queues}: what waits in each and for whom; replaying and purging it. */
 public final class QueueRoutes {
-    private final Queues queues;
+    private final QueueRegistry queues;
+    private final MessageBrowser browser;
+    private final RunningProtocols protocols;
 
-    private QueueRoutes(Queues queues) {
+    /** Two replays of one queue at once would each send every letter. */
+    private final Set<Queue> replaying = ConcurrentHashMap.newKeySet();
+
+    private QueueRoutes(QueueRegistry queues, MessageBrowser browser, RunningProtocols protocols) {
         this.queues = queues;
+        this.browser = browser;
+        this.protocols = protocols;
     }
 
-    /** Adds the route. */
-    public static void add(AdminRouter router, Queues queues) {
-        router.route("GET", "/queues", Right.JUDGED_BY_HANDLER, new QueueRoutes(queues)::list);
+    /** Adds the routes. */
+    public static void add(
+            AdminRouter router,
+            QueueRegistry queues,
+            MessageBrowser browser,
+            RunningProtocols protocols) {
+        var routes = new QueueRoutes(queues, browser, protocols);
+        Right judged = Right.JUDGED_BY_HANDLER;
+        router.route("GET", "/queues", judged, routes::list);
+        router.route("GET", "/queues/{name}", judged, routes::details);
+        router.route("GET", "/queues/{name}/messages", judged, routes::messages);
+        router.route("POST", "/queues/{name}/replay", judged, routes::replay);
+        router.route("POST", "/queues/{name}/purge", judged, routes::purge);
+    }
+
+    private AdministeredQueue queue(AdminCall call, Operation operation) {
+        return AdministeredQueue.of(call, operation, queues, protocols);
+    }
+
+    private Object details(AdminCall call) {
+        AdministeredQueue found = queue(call, Operation.DESCRIBE);
+        Queue queue = found.queue();
+        Map<String, Object> row =
+                row(queue, queue.counts(Runnable::run).toCompletableFuture().join());
+        row.put("filters", queue.filters().stream().map(it -> it.addresses().text()).toList());
+        row.put("details", found.description().details());
+        return row;
+    }
+
+    private Object messages(AdminCall call) {
+        return Map.of(
+                "messages", new QueuePreview(call, queue(call, Operation.READ), browser).rows());
+    }
+
+    private Object replay(AdminCall call) {
+        AdministeredQueue source = queue(call, Operation.READ);
+        long limit = call.optionalBody("limit").number("limit", Long.MAX_VALUE);
+        if (limit < 1) {
+            throw AdminCall.invalid("'limit' is 1 or more; without it, all are replayed");
+        }
+        if (!replaying.add(source.queue())) {
+            throw new RefusedException(
+                    Reason.IN_USE,
+                    "queue '" + call.variable("name") + "' is being replayed already");
+        }
+        try {
+            return new DeadLetterReplay(call, source, browser).run(limit);
+        } finally {
+            replaying.remove(source.queue());
+        }
+    }
+
+    /** Needs the right to read, as in AMQP: a consumer could take them all as well. */
+    private Object purge(AdminCall call) {
+        Queue queue = queue(call, Operation.READ).queue();
+        call.optionalBody();
+        return Map.of("purged", queue.purge(Runnable::run).toCompletableFuture().join());
     }
 
     private Object list(AdminCall call) {
         Page<Queue> page = Page.of(call);
         for (Queue queue : queues.all(call.tenant())) {
             String name = queue.spec().name();
-            if (call.allows(Operation.DESCRIBE, ResourceType.QUEUE, name)) {
+            if (page.wants(name)
+                    && page.matches(name)
+                    && call.allows(Operation.DESCRIBE, ResourceType.QUEUE, name)) {
                 page.offer(name, queue);
             }
         }
@@ -41,9 +107,8 @@ public final class QueueRoutes {
     }
 
     private static @Nullable Object row(Queue queue) {
-        QueueCounts counts;
         try {
-            counts = queue.counts(Runnable::run).toCompletableFuture().join();
+            return row(queue, queue.counts(Runnable::run).toCompletableFuture().join());
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof RefusedException refused
                     && refused.refusal().reason() == Reason.UNKNOWN_RESOURCE) {
@@ -51,6 +116,9 @@ public final class QueueRoutes {
             }
             throw failed;
         }
+    }
+
+    private static Map<String, Object> row(Queue queue, QueueCounts counts) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("name", queue.spec().name());
         row.put("durable", queue.spec().durable());

@@ -28,6 +28,11 @@ public record Right(@Nullable Operation operation, ResourceType type, @Nullable 
         return new Right(operation, ResourceType.CLUSTER, CallerRights.BROKER);
     }
 
+    /** To close clients and delete their sessions. */
+    static Right toEndClients() {
+        return new Right(Operation.DELETE, ResourceType.CLUSTER, "clients");
+    }
+
     void check(AdminCall call) {
         if (operation != null) {
             call.require(operation, type, name == null ? call.variable("name") : name);

@@ -2,20 +2,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import io.mortise.kernel.session.SessionContents;
+import io.mortise.kernel.session.SessionContents.Unacknowledged;
 import io.mortise.kernel.session.SessionDirectory;
 import io.mortise.kernel.session.SessionDirectory.SessionState;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Message;
+import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+import io.netty.buffer.ByteBufUtil;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 
 /** {@code /sessions}: sessions that outlive their connections, and what waits for them. */
 public final class SessionRoutes {
     private static final long FOR_EVER = 0xFFFF_FFFFL;
+    private static final int MOST_IN_FLIGHT_SHOWN = 1_000;
 
     private final SessionDirectory sessions;
 
@@ -29,11 +37,18 @@ public final class SessionRoutes {
         router.route("GET", "/sessions", Right.toBroker(Operation.DESCRIBE), routes::list);
         router.route(
                 "GET", "/sessions/{name}", Right.toBroker(Operation.DESCRIBE), routes::details);
+        router.route("DELETE", "/sessions/{name}", Right.toEndClients(), routes::delete);
     }
 
     private Object list(AdminCall call) {
         Page<String> page = Page.of(call);
-        sessions.eachClientId(call.tenant(), id -> page.offer(id, id));
+        sessions.eachClientId(
+                call.tenant(),
+                id -> {
+                    if (page.matches(id)) {
+                        page.offer(id, id);
+                    }
+                });
         return page.answer(
                 "sessions",
                 id -> {
@@ -42,14 +57,65 @@ public final class SessionRoutes {
                 });
     }
 
-    private Object details(AdminCall call) {
+    private SessionState existing(AdminCall call) {
         String id = call.variable("name");
         SessionState state = sessions.find(call.tenant(), id);
         if (state == null) {
             throw new RefusedException(
                     Reason.UNKNOWN_RESOURCE, "there is no kept session of client '" + id + "'");
         }
-        return row(state, state.subscriptions());
+        return state;
+    }
+
+    private Object details(AdminCall call) {
+        SessionState state = existing(call);
+        SessionContents contents = sessions.contents(call.tenant(), state.clientId());
+        Map<String, @Nullable Object> row = row(state, state.subscriptions());
+        row.put("inFlight", contents.inFlight().size());
+        row.put(
+                "inFlightMessages",
+                contents.inFlight().stream()
+                        .limit(MOST_IN_FLIGHT_SHOWN)
+                        .map(SessionRoutes::row)
+                        .toList());
+        row.put("will", will(call, contents.will()));
+        return row;
+    }
+
+    private @Nullable Object delete(AdminCall call) {
+        sessions.delete(call.tenant(), existing(call).clientId());
+        return null;
+    }
+
+    /** Its value is for those who may read where it is to be published. */
+    static @Nullable Object will(AdminCall call, @Nullable Will will) {
+        if (will == null) {
+            return null;
+        }
+        Message message = will.message();
+        String topic = message.address().toString();
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("topic", topic);
+        if (call.allows(Operation.READ, ResourceType.TOPIC, topic)) {
+            JsonBytes.put(row, "value", ByteBufUtil.getBytes(message.payload()));
+        }
+        row.put("valueBytes", message.payload().readableBytes());
+        row.put("qos", message.qos());
+        row.put("retain", message.retained());
+        row.put("delaySeconds", will.delaySeconds());
+        return row;
+    }
+
+    private static Map<String, @Nullable Object> row(Unacknowledged message) {
+        boolean placed = message.topic() != null;
+        Map<String, @Nullable Object> row = new LinkedHashMap<>();
+        row.put("packetId", message.packetId());
+        row.put("qos", message.qos());
+        row.put("state", message.state().name().toLowerCase(Locale.ROOT));
+        row.put("topic", message.topic());
+        row.put("partition", placed ? message.partition() : null);
+        row.put("offset", placed ? message.offset() : null);
+        return row;
     }
 
     private static Map<String, @Nullable Object> row(SessionState state, Object subscriptions) {

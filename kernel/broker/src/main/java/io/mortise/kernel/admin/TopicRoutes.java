@@ -11,13 +11,13 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics.ConfigKey;
 import io.mortise.spi.broker.Topics.TopicSpec;
+import io.mortise.spi.protocol.TopicNaming;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,14 +26,16 @@ import java.util.TreeMap;
 /** {@code /topics} and {@code /configs}. */
 public final class TopicRoutes {
     private final BrokerTopics topics;
+    private final RunningProtocols protocols;
 
-    private TopicRoutes(BrokerTopics topics) {
+    private TopicRoutes(BrokerTopics topics, RunningProtocols protocols) {
         this.topics = topics;
+        this.protocols = protocols;
     }
 
     /** Adds the routes. */
-    public static void add(AdminRouter router, BrokerTopics topics) {
-        TopicRoutes routes = new TopicRoutes(topics);
+    public static void add(AdminRouter router, BrokerTopics topics, RunningProtocols protocols) {
+        TopicRoutes routes = new TopicRoutes(topics, protocols);
         Right describe = Right.to(Operation.DESCRIBE, ResourceType.TOPIC);
         Right delete = Right.to(Operation.DELETE, ResourceType.TOPIC);
         String one = "/topics/{name}";
@@ -50,10 +52,16 @@ public final class TopicRoutes {
     }
 
     private Object list(AdminCall call) {
-        List<Topic> all = new ArrayList<>(topics.all(call.tenant()));
-        all.removeIf(it -> !call.allows(Operation.DESCRIBE, ResourceType.TOPIC, it.name()));
-        all.sort(Comparator.comparing(Topic::name));
-        return Map.of("topics", all.stream().map(it -> row(call, (BrokerTopic) it)).toList());
+        Page<BrokerTopic> page = Page.orAll(call.anyQuery());
+        for (Topic topic : topics.all(call.tenant())) {
+            String name = topic.name();
+            if (page.wants(name)
+                    && page.matches(name)
+                    && call.allows(Operation.DESCRIBE, ResourceType.TOPIC, name)) {
+                page.offer(name, (BrokerTopic) topic);
+            }
+        }
+        return page.answer("topics", topic -> row(call, topic));
     }
 
     private Object create(AdminCall call) {
@@ -127,7 +135,43 @@ public final class TopicRoutes {
         if (showsConfigs(call, topic)) {
             row.put("configs", new TreeMap<>(topic.configs()));
         }
+        putContents(row, topic);
         return row;
+    }
+
+    /** Of the partitions that are served; no record is read. */
+    private static void putContents(Map<String, Object> row, Topic topic) {
+        long messages = 0;
+        long bytes = 0;
+        long newest = -1;
+        for (int i = 0; i < topic.partitionCount(); i++) {
+            Partition partition = topic.partition(i);
+            if (partition != null) {
+                long offsets = Math.max(0, partition.highWatermark() - partition.logStartOffset());
+                messages += offsets;
+                bytes += partition.sizeInBytes();
+                newest = offsets == 0 ? newest : Math.max(newest, partition.maxTimestampMillis());
+            }
+        }
+        row.put("messages", messages);
+        row.put("bytes", bytes);
+        row.put("lastTimestamp", newest < 0 ? null : newest);
+    }
+
+    /** What the clients of each protocol call it. */
+    private Map<String, Object> names(Topic topic) {
+        Map<String, Object> all = new LinkedHashMap<>();
+        protocols
+                .with(TopicNaming.class)
+                .forEach(
+                        (protocol, naming) -> {
+                            Map<String, String> names =
+                                    topic.internal() ? Map.of() : naming.namesOf(topic);
+                            if (!names.isEmpty()) {
+                                all.put(protocol, new TreeMap<>(names));
+                            }
+                        });
+        return all;
     }
 
     private Map<String, Object> details(AdminCall call, BrokerTopic topic) {
@@ -144,6 +188,7 @@ public final class TopicRoutes {
             partitions.add(partition(topic.assignment(i), topic.partition(i)));
         }
         details.put("partitionDetails", partitions);
+        details.put("names", names(topic));
         return details;
     }
 

@@ -12,6 +12,7 @@ import io.mortise.kernel.admin.GroupRoutes;
 import io.mortise.kernel.admin.MessageRoutes;
 import io.mortise.kernel.admin.QueueRoutes;
 import io.mortise.kernel.admin.RequestAudit;
+import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.SecurityRoutes;
 import io.mortise.kernel.admin.SessionRoutes;
 import io.mortise.kernel.admin.StorageRoutes;
@@ -436,11 +437,12 @@ final class BrokerLifecycle implements AutoCloseable {
         administration = admin;
         MessageBrowser browser = opened(new MessageBrowser(services), MessageBrowser::close);
         MessageRoutes.add(admin, served, browser, sessions.publisher());
-        var groups = new GroupKeepers();
-        ClientRoutes.add(admin, listeners);
+        var protocols = new RunningProtocols();
+        TopicRoutes.add(admin, served, protocols);
+        ClientRoutes.add(admin, listeners, sessions.directory());
         SessionRoutes.add(admin, sessions.directory());
-        GroupRoutes.add(admin, groups::all, served);
-        QueueRoutes.add(admin, queues);
+        GroupRoutes.add(admin, protocols, served);
+        QueueRoutes.add(admin, queues, browser, protocols);
         int loops = options.config().eventLoops();
         plugins.register(ConnectorActivator.connectors(environment, connectors, options.data()));
         plugins.register(ConnectorActivator.earlierSinks(environment, connectors));
@@ -448,7 +450,7 @@ final class BrokerLifecycle implements AutoCloseable {
         var access =
                 new BrokerAccessControl(
                         new MetadataUsers(metadata), new AccessRules(metadata), opened(security));
-        var offered = new ProtocolServices(environment, node, queues, access, listeners, groups);
+        var offered = new ProtocolServices(environment, node, queues, access, listeners, protocols);
         plugins.register(ProtocolActivator.protocols(offered, loops));
         plugins.register(ProtocolActivator.admins(offered, admin, console()));
         Set<PluginKind> serving =
@@ -456,17 +458,18 @@ final class BrokerLifecycle implements AutoCloseable {
         closings.push(() -> plugins.stopKinds(serving));
         plugins.start(serving);
         config.started();
-        openMonitoring(sessions, groups, admin);
+        openMonitoring(sessions, protocols, admin);
         openControl(admin, requests);
         closings.push(readiness::stopping);
         readiness.started();
     }
 
-    private void openMonitoring(SessionRegistry sessions, GroupKeepers groups, AdminRouter admin) {
+    private void openMonitoring(
+            SessionRegistry sessions, RunningProtocols protocols, AdminRouter admin) {
         opened(new Monitoring(environment), Monitoring::close)
                 .health(readiness, plugins)
                 .disks(logs.logs(), disks)
-                .topics(opened(topics), groups)
+                .topics(opened(topics), protocols)
                 .statistics(admin)
                 .sys(sessions.sys(), options.config().monitoring(), version());
     }
@@ -534,7 +537,6 @@ final class BrokerLifecycle implements AutoCloseable {
                         readiness::health,
                         metrics::text);
         router.mount(requests);
-        TopicRoutes.add(router, served);
         SecurityRoutes.add(
                 router, new MetadataUsers(metadata), new AccessRules(metadata), opened(security));
         ConnectorRoutes.add(router, connectors);

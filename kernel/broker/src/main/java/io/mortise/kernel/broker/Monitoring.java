@@ -3,6 +3,7 @@
 package io.mortise.kernel.broker;
 
 import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.StatisticsRoutes;
 import io.mortise.kernel.config.MonitoringConfig;
 import io.mortise.kernel.directory.LogDirectory;
@@ -19,6 +20,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.plugin.Metrics;
+import io.mortise.spi.protocol.ConsumerGroups;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -88,7 +90,7 @@ final class Monitoring implements AutoCloseable {
     }
 
     /** Shows how many topics there are, and how far their consumer groups are behind. */
-    Monitoring topics(Topics topics, GroupKeepers groups) {
+    Monitoring topics(Topics topics, RunningProtocols protocols) {
         Metadata metadata = environment.metadata();
         gauges.gauge(
                 "mortise_broker_topics",
@@ -98,7 +100,7 @@ final class Monitoring implements AutoCloseable {
                 new GroupMetrics(
                         environment.metrics(),
                         environment.scheduler(),
-                        groups::all,
+                        () -> List.copyOf(protocols.with(ConsumerGroups.class).values()),
                         () -> tenants(metadata.image()),
                         topics);
         running.add(lag::close);

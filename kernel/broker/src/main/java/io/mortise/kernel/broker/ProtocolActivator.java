@@ -63,7 +63,8 @@ final class ProtocolActivator<P> implements PluginActivator<P> {
                 scope.add(
                         services.listeners().open(scope.descriptor().id(), loops, scope.loader()));
         Protocol started = starter.start(provider, scope, opened);
-        return new ActiveProtocol(started, opened, services.groups().add(started));
+        return new ActiveProtocol(
+                started, opened, services.running().add(scope.descriptor().id(), started));
     }
 
     /** Calls the start method of one SPI interface with its context. */
@@ -72,7 +73,8 @@ final class ProtocolActivator<P> implements PluginActivator<P> {
     }
 
     /** A protocol with the listeners that it opened. */
-    private record ActiveProtocol(Protocol protocol, PluginListeners listeners, Registration groups)
+    private record ActiveProtocol(
+            Protocol protocol, PluginListeners listeners, Registration running)
             implements ActivePlugin {
         @Override
         public boolean ready() {
@@ -81,7 +83,7 @@ final class ProtocolActivator<P> implements PluginActivator<P> {
 
         @Override
         public void stop(long drainNanos) throws Exception {
-            groups.close();
+            running.close();
             listeners.stopListening();
             try {
                 protocol.drain(drainNanos);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.queue.Queues;
@@ -14,4 +15,4 @@ record ProtocolServices(
         Queues queues,
         AccessControl accessControl,
         Listeners listeners,
-        GroupKeepers groups) {}
+        RunningProtocols running) {}

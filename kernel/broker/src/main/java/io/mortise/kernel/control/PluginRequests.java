@@ -8,7 +8,9 @@ import io.mortise.kernel.plugin.BundleFile;
 import io.mortise.kernel.plugin.BundleSignature;
 import io.mortise.kernel.plugin.Capability;
 import io.mortise.kernel.plugin.Json;
+import io.mortise.kernel.plugin.PluginDescriptor;
 import io.mortise.kernel.plugin.PluginHost;
+import io.mortise.kernel.plugin.PluginPlan;
 import io.mortise.kernel.plugin.PluginStatus;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Reason;
@@ -29,7 +31,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +44,8 @@ import java.util.stream.Stream;
  *                                 installed
  * GET    /plugins/ID              one
  * POST   /plugins                 installs the bundle in the body; ?upgrade=true replaces
- * POST   /plugins/verify          says what is wrong with the bundle in the body
+ * POST   /plugins/verify          says what is wrong with the bundle in the body, and what it
+ *                                 would change
  *        both: ?signature=BASE64  Ed25519 over the bundle, by one of the keys in conf/keys
  *              ?file=NAME         as the sender calls it, for messages
  *        /plugins: ?id=ID         no body, but the bundle of that plugin that came with the broker
@@ -162,9 +167,39 @@ public final class PluginRequests implements AdminResource {
         } catch (RefusedException refused) {
             answer.putIfAbsent("faults", List.of(names.in(refused.refusal().message())));
         } finally {
+            answer.put("plan", plan(received));
             host.discard(received);
         }
         return answer;
+    }
+
+    /** Null for a file that does not say what it is. */
+    private @Nullable Map<String, @Nullable Object> plan(BundleFile received) {
+        PluginPlan plan;
+        try {
+            plan = host.plan(received);
+        } catch (RefusedException amongTheFaults) {
+            return null;
+        }
+        PluginDescriptor next = plan.next();
+        PluginDescriptor installed = plan.installed();
+        var row = new LinkedHashMap<String, @Nullable Object>();
+        row.put("action", plan.action().name().toLowerCase(Locale.ROOT));
+        row.put("id", next.id());
+        row.put("kind", next.kind().text());
+        row.put("version", next.version());
+        row.put("installedVersion", installed == null ? null : installed.version());
+        row.put("licence", next.licence());
+        row.put("capabilities", texts(next.capabilities()));
+        row.put("newCapabilities", texts(plan.newCapabilities()));
+        row.put("listeners", next.listeners() == null ? List.of() : next.listeners());
+        row.put("upgrade", plan.upgrade().name().toLowerCase(Locale.ROOT));
+        row.put("usedBy", plan.usedBy());
+        return row;
+    }
+
+    private static List<String> texts(Set<Capability> capabilities) {
+        return capabilities.stream().map(Capability::text).sorted().toList();
     }
 
     private Object answer(CallerRights rights, String method, String path, boolean force) {
@@ -208,7 +243,7 @@ public final class PluginRequests implements AdminResource {
         row.put("version", status.version());
         row.put("state", status.state().name());
         row.put("licence", status.licence());
-        row.put("capabilities", status.capabilities().stream().map(Capability::text).toList());
+        row.put("capabilities", texts(status.capabilities()));
         row.put("bundle", status.bundle());
         row.put("shipped", status.shipped());
         row.put("signer", status.signer());

@@ -137,7 +137,7 @@ final class AdminRouterTest {
                         security,
                         () -> new Health(true, false, List.of("kafka")),
                         () -> "metrics");
-        TopicRoutes.add(router, topics);
+        TopicRoutes.add(router, topics, new RunningProtocols());
         SecurityRoutes.add(
                 router, new MetadataUsers(metadata), new AccessRules(metadata), security);
         ConnectorRoutes.add(router, connectors);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.config.PluginSection;
 import io.mortise.kernel.listener.ListenerSettings;
 import io.mortise.kernel.listener.Listeners;
@@ -121,7 +122,7 @@ final class HostHarness implements AutoCloseable {
                                 absent(Queues.class),
                                 absent(AccessControl.class),
                                 listeners,
-                                new GroupKeepers()),
+                                new RunningProtocols()),
                         2));
         host.addBundles();
         try {

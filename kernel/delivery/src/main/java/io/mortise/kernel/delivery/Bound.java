@@ -36,7 +36,7 @@ public final class Bound {
     }
 
     /** What else a session asks for with it; null for others. */
-    @Nullable Subscription subscription() {
+    public @Nullable Subscription subscription() {
         return subscription;
     }
 }

@@ -16,6 +16,7 @@ import java.util.List;
  * @param key of the record; null if it has none
  * @param value null if it has none: it deletes its key where the topic is compacted
  * @param headers without the broker's own
+ * @param qos that it was published at; 1 for protocols that have none
  * @param expirySeconds lifetime as published; -1 for ever
  */
 @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
@@ -27,6 +28,7 @@ public record BrowsedMessage(
         byte @Nullable [] key,
         byte @Nullable [] value,
         List<Header> headers,
+        int qos,
         boolean retained,
         long expirySeconds) {
     /** Bytes of the value. */

@@ -3,13 +3,20 @@
 
 package io.mortise.kernel.delivery;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
+import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.record.Header;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,9 +24,13 @@ import org.slf4j.LoggerFactory;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
@@ -73,6 +84,9 @@ public final class MessageBrowser implements AutoCloseable {
 
         /** Null if the record has none. */
         byte @Nullable [] key();
+
+        /** Whether these bytes are in its key, its value, or the name or value of a header. */
+        boolean contains(byte[] bytes);
     }
 
     /**
@@ -80,8 +94,13 @@ public final class MessageBrowser implements AutoCloseable {
      *
      * @param next where to read on, by partition
      * @param end whether that is the end of all of them
+     * @param partial of the newest: the search gave up before it had found as many as were wanted
      */
-    public record Found(List<BrowsedMessage> messages, SortedMap<Integer, Long> next, boolean end) {
+    public record Found(
+            List<BrowsedMessage> messages,
+            SortedMap<Integer, Long> next,
+            boolean end,
+            boolean partial) {
         public Found {
             messages = List.copyOf(messages);
         }
@@ -99,6 +118,42 @@ public final class MessageBrowser implements AutoCloseable {
     /** Finds the newest messages; {@link Found#next} is the end of each partition. */
     public Found newest(Query query) {
         return new Newest(query).run();
+    }
+
+    /** Is shown the messages that were picked. */
+    @FunctionalInterface
+    public interface Picked {
+        /**
+         * @param stored the same message; borrowed
+         * @return whether to go on
+         */
+        boolean message(BrowsedMessage message, StoredMessage stored);
+    }
+
+    /**
+     * Shows the messages at these offsets, as far as the log still has them.
+     *
+     * @param offsets shown in ascending order
+     * @return false if {@code picked} wanted no more
+     */
+    public boolean pick(Partition partition, List<Long> offsets, Picked picked) {
+        var left = new TreeSet<>(offsets);
+        long end = partition.lastStableOffset();
+        var steps = new Steps(partition, 0, end);
+        boolean[] goesOn = {true};
+        for (Long next = left.ceiling(0L);
+                goesOn[0] && next != null && next < end;
+                next = left.ceiling(steps.position())) {
+            steps.skipTo(next);
+            steps.step(
+                    record -> {
+                        if (goesOn[0] && left.remove(record.offset())) {
+                            goesOn[0] = picked.message(record.browsed(partition.index()), record);
+                        }
+                        return goesOn[0] && !left.isEmpty();
+                    });
+        }
+        return goesOn[0];
     }
 
     /** Where the first record of at least that time is in each partition, or its end. */
@@ -197,6 +252,10 @@ public final class MessageBrowser implements AutoCloseable {
             return cursor.position();
         }
 
+        void skipTo(long offset) {
+            cursor.moveTo(offset);
+        }
+
         /**
          * Shows what comes next.
          *
@@ -229,6 +288,25 @@ public final class MessageBrowser implements AutoCloseable {
         @Override
         public byte @Nullable [] key() {
             return record.keyOrNull();
+        }
+
+        @Override
+        public boolean contains(byte[] bytes) {
+            ByteBuf wanted = Unpooled.wrappedBuffer(bytes);
+            if (in(record.payload(), wanted) || in(Unpooled.wrappedBuffer(record.key()), wanted)) {
+                return true;
+            }
+            for (Header header : record.headers()) {
+                if (in(Unpooled.wrappedBuffer(header.value()), wanted)
+                        || in(Unpooled.wrappedBuffer(header.name().getBytes(UTF_8)), wanted)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private static boolean in(ByteBuf text, ByteBuf wanted) {
+            return ByteBufUtil.indexOf(wanted, text) >= 0;
         }
     }
 
@@ -263,10 +341,7 @@ public final class MessageBrowser implements AutoCloseable {
         private long held;
 
         Reading(Query query, SortedMap<Integer, Long> positions) {
-            this(query, positions, ends(query.partitions()));
-        }
-
-        Reading(Query query, SortedMap<Integer, Long> positions, SortedMap<Integer, Long> ends) {
+            SortedMap<Integer, Long> ends = ends(query.partitions());
             this.query = query;
             int count = Math.max(1, query.partitions().size());
             this.share = Math.max(1, Math.ceilDiv(query.messages(), count));
@@ -296,7 +371,7 @@ public final class MessageBrowser implements AutoCloseable {
                 positions.put(lane.partition, lane.next());
                 end &= lane.exhausted();
             }
-            return new Found(answer, positions, end);
+            return new Found(answer, positions, end, false);
         }
 
         /** Null if there is none, or finding it takes more than an answer may. */
@@ -347,7 +422,7 @@ public final class MessageBrowser implements AutoCloseable {
     }
 
     /** Where a message is, without its body. */
-    private record Place(long offset, long timestampMillis, int size) {}
+    private record Place(Partition partition, long offset, long timestampMillis, int size) {}
 
     /** Looks back from the ends, in growing steps. */
     private final class Newest {
@@ -356,6 +431,7 @@ public final class MessageBrowser implements AutoCloseable {
         private final Query query;
         private final SortedMap<Integer, Long> ends;
         private long scanned;
+        private boolean gaveUp;
 
         Newest(Query query) {
             this.query = query;
@@ -367,23 +443,45 @@ public final class MessageBrowser implements AutoCloseable {
             for (Partition partition : query.partitions()) {
                 places.add(places(partition));
             }
-            SortedMap<Integer, Long> starts = new TreeMap<>(ends);
-            int count = 0;
+            List<Place> chosen = new ArrayList<>();
             long bytes = 0;
             int newest = newest(places);
-            while (newest >= 0 && count < query.messages()) {
+            while (newest >= 0 && chosen.size() < query.messages()) {
                 Place place = places.get(newest).removeLast();
                 bytes += place.size();
-                if (count > 0 && bytes > query.bytes()) {
+                if (!chosen.isEmpty() && bytes > query.bytes()) {
                     break;
                 }
-                starts.put(query.partitions().get(newest).index(), place.offset());
-                count++;
+                chosen.add(place);
                 newest = newest(places);
             }
-            var all = new Query(query.partitions(), query.wanted(), count, Integer.MAX_VALUE);
-            Found found = new Reading(all, starts, ends).run();
-            return new Found(found.messages(), ends, true);
+            return new Found(messagesAt(chosen.reversed()), ends, true, gaveUp);
+        }
+
+        /** Reads these and no others: those of a search may lie far apart. */
+        private List<BrowsedMessage> messagesAt(List<Place> chosen) {
+            Map<Partition, List<Long>> offsets = new HashMap<>();
+            chosen.forEach(
+                    it ->
+                            offsets.computeIfAbsent(it.partition(), _ -> new ArrayList<>())
+                                    .add(it.offset()));
+            Map<Partition, Map<Long, BrowsedMessage>> read = new HashMap<>();
+            offsets.forEach(
+                    (partition, wanted) -> {
+                        Map<Long, BrowsedMessage> found = new HashMap<>();
+                        pick(
+                                partition,
+                                wanted,
+                                (message, _) -> {
+                                    found.put(message.offset(), message);
+                                    return true;
+                                });
+                        read.put(partition, found);
+                    });
+            return chosen.stream()
+                    .map(it -> read.getOrDefault(it.partition(), Map.of()).get(it.offset()))
+                    .filter(Objects::nonNull)
+                    .toList();
         }
 
         private static int newest(List<ArrayDeque<Place>> places) {
@@ -393,7 +491,7 @@ public final class MessageBrowser implements AutoCloseable {
                 if (last != null
                         && (newest < 0
                                 || last.timestampMillis()
-                                        > places.get(newest).getLast().timestampMillis())) {
+                                        >= places.get(newest).getLast().timestampMillis())) {
                     newest = i;
                 }
             }
@@ -417,6 +515,7 @@ public final class MessageBrowser implements AutoCloseable {
                 upper = lower;
                 step *= 4;
             }
+            gaveUp |= upper > start && places.size() < query.messages();
             return places;
         }
 
@@ -432,6 +531,7 @@ public final class MessageBrowser implements AutoCloseable {
                                     if (!over[0] && query.wanted().test(new Seen(record))) {
                                         places.add(
                                                 new Place(
+                                                        partition,
                                                         record.offset(),
                                                         record.timestampMillis(),
                                                         record.payloadBytes()));

@@ -371,6 +371,7 @@ public final class RecordView implements StoredMessage {
                 keyOrNull(),
                 valueLength < 0 ? null : bytes(valueIndex, valueLength),
                 recordHeaders(),
+                own.qos,
                 own.retained,
                 publishedExpirySeconds());
     }

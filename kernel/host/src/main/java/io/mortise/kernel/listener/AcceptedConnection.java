@@ -55,7 +55,8 @@ final class AcceptedConnection implements Connection {
                 NetUtil.toSocketAddressString(remote),
                 known,
                 encrypted(),
-                sinceMillis);
+                sinceMillis,
+                new ClientControl(channel));
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param address host and port of the peer
  * @param principal null if it is not known
  * @param sinceMillis when it was accepted, in milliseconds since 1970
+ * @param control to look at it and close it
  */
 public record Client(
         String id,
@@ -24,4 +25,5 @@ public record Client(
         String address,
         @Nullable Principal principal,
         boolean encrypted,
-        long sinceMillis) {}
+        long sinceMillis,
+        ClientControl control) {}

@@ -363,6 +363,20 @@ public final class PluginHost implements AutoCloseable {
         return store.origin(received).signer();
     }
 
+    /**
+     * What installing a received bundle, or upgrading to it, would change.
+     *
+     * @throws RefusedException it is no bundle
+     */
+    public PluginPlan plan(BundleFile received) {
+        PluginDescriptor next = received.contents().descriptor();
+        PluginSlot slot = slots.get(next.id());
+        return slot == null
+                ? new PluginPlan(next, null, List.of())
+                : new PluginPlan(
+                        next, slot.descriptor(), activators.needs(slot.descriptor(), true));
+    }
+
     /** Deletes a received bundle that was not installed. */
     public void discard(BundleFile received) throws IOException {
         store.discard(received);

@@ -110,6 +110,14 @@ final class PartitionLog implements TransactionalPartition {
         return open == null ? 0 : bytes(open);
     }
 
+    @Override
+    public long maxTimestampMillis() {
+        LogStorage open = storage();
+        return open == null
+                ? -1
+                : open.extents().stream().mapToLong(LogExtent::maxTimestampMillis).max().orElse(-1);
+    }
+
     private static long bytes(LogStorage open) {
         long size = 0;
         for (LogExtent extent : open.extents()) {

@@ -86,11 +86,11 @@ public final class NamedQueue implements Queue {
                 : null;
     }
 
-    private interface Task<T> {
+    interface Task<T> {
         void run(RepliedStage<T> reply);
     }
 
-    private <T> CompletionStage<T> ask(Executor executor, Task<T> task) {
+    <T> CompletionStage<T> ask(Executor executor, Task<T> task) {
         RepliedStage<T> reply = new RepliedStage<>(executor);
         reader.lane()
                 .execute(
@@ -199,6 +199,15 @@ public final class NamedQueue implements Queue {
         return ask(
                 executor,
                 reply -> reader.statistics().take(counts -> complete(reply, counts, null)));
+    }
+
+    /** What waits by now, with whatever was acknowledged to its publisher before the call. */
+    public CompletionStage<WaitingMessages> waiting(Executor executor) {
+        return ask(
+                executor,
+                reply ->
+                        reader.upToDate(
+                                () -> complete(reply, new WaitingMessages(this, reader), null)));
     }
 
     @Override

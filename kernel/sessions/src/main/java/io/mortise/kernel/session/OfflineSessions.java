@@ -9,7 +9,9 @@ import io.mortise.kernel.delivery.LoopContexts;
 import io.mortise.kernel.delivery.Publishing;
 import io.mortise.kernel.delivery.SingleMessage;
 import io.mortise.kernel.state.StateLog;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Remedy;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.PublishCallback;
@@ -24,6 +26,8 @@ import org.slf4j.LoggerFactory;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
@@ -263,6 +267,74 @@ final class OfflineSessions {
             LoopContext context = acquire();
             log.writer(context.turn).append(key, event, null);
             contexts.release(TenantId.DEFAULT, context);
+        }
+    }
+
+    /** Ends a session before its time, as soon as whoever holds it has let go. */
+    CompletionStage<Void> delete(String key) {
+        Deletion deletion = new Deletion(key);
+        slots.claim(key, deletion);
+        return deletion.done;
+    }
+
+    /** As at its expiry: a will that waits is published first (MQTT 5.0, 3.1.3.2.2). */
+    private final class Deletion implements SessionOwnership.Claim {
+        private final String key;
+        private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+        Deletion(String key) {
+            this.key = key;
+        }
+
+        @Override
+        public void granted() {
+            background.execute(this::run);
+        }
+
+        @Override
+        public void wanted() {
+            // it is over soon
+        }
+
+        private void run() {
+            Due due;
+            try {
+                log.pin(key, this);
+                due = due(key);
+            } catch (UncheckedIOException | IllegalStateException failed) {
+                end(
+                        new Refusal(
+                                Reason.STORAGE_UNAVAILABLE,
+                                "the session cannot be read: " + failed));
+                return;
+            }
+            if (due == null || due.will() == null) {
+                forget();
+            } else {
+                publishWill(key, due.publisher(key), due.will(), this::forget);
+            }
+        }
+
+        private void forget() {
+            LoopContext context = acquire();
+            log.writer(context.turn)
+                    .append(
+                            key,
+                            null,
+                            refusal -> {
+                                contexts.release(TenantId.DEFAULT, context);
+                                end(refusal);
+                            });
+        }
+
+        private void end(@Nullable Refusal refusal) {
+            log.unpin(key, this);
+            slots.release(key, this);
+            if (refusal == null) {
+                done.complete(null);
+            } else {
+                done.completeExceptionally(new RefusedException(refusal));
+            }
         }
     }
 

@@ -31,6 +31,8 @@ import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -181,6 +183,14 @@ final class OnlineSession
 
     SessionSubscriptions subscriptions() {
         return subscriptions;
+    }
+
+    /** Its subscriptions, shared ones too, by their filters. */
+    List<Subscription> subscribedTo() {
+        List<Subscription> all = new ArrayList<>(subscriptions.all());
+        all.addAll(shared.all());
+        all.sort(Comparator.comparing(it -> it.filter().text()));
+        return all;
     }
 
     boolean closed() {

@@ -3,27 +3,42 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.SingleMessage;
+import io.mortise.kernel.session.SessionContents.Unacknowledged;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.runtime.Clock;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-/** Shows the sessions that outlive their connections. Any thread; may block. */
+/** Shows and deletes sessions for the administration. Any thread but an event loop; may block. */
 public final class SessionDirectory {
     private final StateLog<StoredSession> log;
+    private final SessionRegistry registry;
     private final Topics topics;
+    private final Clock clock;
 
-    SessionDirectory(StateLog<StoredSession> log, Topics topics) {
-        this.log = log;
-        this.topics = topics;
+    SessionDirectory(SessionRegistry registry, DeliveryServices services) {
+        this.registry = registry;
+        this.log = registry.log();
+        this.topics = services.topics();
+        this.clock = services.clock();
     }
 
     /**
@@ -49,28 +64,105 @@ public final class SessionDirectory {
         }
     }
 
-    /** Shows the client ids of a tenant's sessions, in no order. */
+    /** Shows the client ids of a tenant's sessions that outlive their connections, in no order. */
     public void eachClientId(TenantId tenant, Consumer<String> visitor) {
         String prefix = StateLog.key(tenant, "");
+        Set<String> willsAlone = new HashSet<>();
+        for (StateLog.Shard<StoredSession> shard : log.shards()) {
+            log.each(
+                    shard,
+                    (key, stored) -> {
+                        if (stored.endsWithConnection()) {
+                            willsAlone.add(key);
+                        }
+                    });
+        }
         log.eachKey(
                 key -> {
-                    if (key.startsWith(prefix)) {
+                    if (key.startsWith(prefix) && !willsAlone.contains(key)) {
                         visitor.accept(StateLog.id(key));
                     }
                 });
     }
 
-    /** The session, or null. */
+    /** The session if it outlives its connections, or null. */
     public @Nullable SessionState find(TenantId tenant, String clientId) {
+        String key = StateLog.key(tenant, clientId);
+        OnlineSession online = registry.online(key);
         return log.with(
-                StateLog.key(tenant, clientId),
+                key,
                 stored ->
                         stored == null || stored.endsWithConnection()
                                 ? null // its will is kept, no more
-                                : state(clientId, stored));
+                                : state(clientId, stored, online));
     }
 
-    private SessionState state(String clientId, StoredSession stored) {
+    /** What a session holds, also one that ends with its connection; nothing if there is none. */
+    public SessionContents contents(TenantId tenant, String clientId) {
+        String key = StateLog.key(tenant, clientId);
+        SessionContents kept = log.with(key, this::contents);
+        OnlineSession online = registry.online(key);
+        if (online == null) {
+            return kept;
+        }
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> online.closed() ? kept : contents(online, kept.will()),
+                            online.request().loop())
+                    .join();
+        } catch (RejectedExecutionException loopEnded) {
+            return kept;
+        }
+    }
+
+    private SessionContents contents(@Nullable StoredSession stored) {
+        if (stored == null) {
+            return new SessionContents(List.of(), List.of(), null);
+        }
+        List<Unacknowledged> inFlight = new ArrayList<>();
+        stored.outbound.forEach(
+                (id, it) ->
+                        inFlight.add(shown(id, it.state(), it.qos(), it.partition(), it.offset())));
+        Will will =
+                stored.will == null
+                        ? null
+                        : new Will(
+                                SingleMessage.decode(
+                                        Unpooled.wrappedBuffer(stored.will), clock.wallMillis()),
+                                stored.willDelaySeconds);
+        return new SessionContents(List.copyOf(stored.subscriptions.values()), inFlight, will);
+    }
+
+    /** On the session's loop. */
+    private SessionContents contents(OnlineSession online, @Nullable Will will) {
+        List<Unacknowledged> inFlight = new ArrayList<>();
+        online.inFlight()
+                .each(
+                        (id, state, qos, partition, offset) ->
+                                inFlight.add(shown(id, state, qos, partition, offset)));
+        return new SessionContents(online.subscribedTo(), inFlight, will);
+    }
+
+    private Unacknowledged shown(
+            int id, byte state, int qos, @Nullable PartitionKey partition, long offset) {
+        Topic topic = partition == null ? null : topics.find(partition.topic());
+        SessionContents.State how = SessionContents.State.of(state);
+        return partition == null || topic == null
+                ? new Unacknowledged(id, qos, how, null, -1, -1)
+                : new Unacknowledged(id, qos, how, topic.name(), partition.index(), offset);
+    }
+
+    /**
+     * Ends a session as its expiry would, and its connection first. Returns once that is durable.
+     *
+     * @throws java.util.concurrent.CompletionException around a {@link RefusedException}
+     */
+    public void delete(TenantId tenant, String clientId) {
+        registry.delete(StateLog.key(tenant, clientId)).toCompletableFuture().join();
+    }
+
+    private SessionState state(
+            String clientId, StoredSession stored, @Nullable OnlineSession online) {
         boolean connected = stored.disconnectedAtMillis == StoredSession.CONNECTED;
         return new SessionState(
                 clientId,
@@ -79,7 +171,9 @@ public final class SessionDirectory {
                 stored.disconnectedAtMillis,
                 stored.expirySeconds,
                 List.copyOf(stored.subscriptions.keySet()),
-                stored.outbound.size(),
+                // Read off its loop: one int, at worst a moment old, spares a list a hand-off a
+                // row.
+                online == null ? stored.outbound.size() : online.inFlight().size(),
                 behind(stored));
     }
 

@@ -141,6 +141,17 @@ final class SessionOwnership {
         wanted.forEach(Claim::wanted);
     }
 
+    /** Who holds that session now, or null. */
+    @Nullable Claim holder(String key) {
+        lock.lock();
+        try {
+            Slot slot = slots.get(key);
+            return slot == null ? null : slot.holder;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Those who hold a session now. */
     List<Claim> holders() {
         lock.lock();

@@ -20,6 +20,7 @@ import io.mortise.kernel.state.StateLog;
 import io.mortise.kernel.state.StateWriter;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Messages;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.UncheckedIOException;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -237,7 +239,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
 
     /** Shows what is kept. */
     public SessionDirectory directory() {
-        return new SessionDirectory(log, services.topics());
+        return new SessionDirectory(this, services);
     }
 
     @Override
@@ -279,6 +281,23 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         return log;
     }
 
+    /** The session if a connection holds it now; to be used on that connection's loop. */
+    @Nullable OnlineSession online(String key) {
+        return slots.holder(key) instanceof Connection connection ? connection.session : null;
+    }
+
+    /** See {@link SessionDirectory#delete}. */
+    CompletionStage<Void> delete(String key) {
+        if (!usable(key)) {
+            return CompletableFuture.failedFuture(new RefusedException(NOT_READY));
+        }
+        if (slots.holder(key) instanceof Connection connection) {
+            connection.end(
+                    new Refusal(Reason.UNKNOWN_RESOURCE, "an operator has deleted the session"));
+        }
+        return offline.delete(key);
+    }
+
     /** Every session's connection hears that the broker stops; wills stay for the next start. */
     @Override
     public void close() {
@@ -314,7 +333,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         private final Receiver receiver;
         private final OpenCallback callback;
         private @Nullable LoopContext context;
-        private @Nullable OnlineSession session;
+        private volatile @Nullable OnlineSession session;
         private @Nullable Refusal ending;
         private volatile boolean orphanPublished;
         private volatile boolean stored;

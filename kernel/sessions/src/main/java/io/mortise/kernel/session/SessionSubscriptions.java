@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** What one connected session is subscribed to. Used on its loop. */
@@ -115,5 +116,10 @@ final class SessionSubscriptions {
         List<AddressFilter> filters = new ArrayList<>(bounds.size());
         bounds.values().forEach(bound -> filters.add(bound.filter()));
         return filters;
+    }
+
+    /** The subscriptions now, in no order. */
+    List<Subscription> all() {
+        return bounds.values().stream().map(Bound::subscription).filter(Objects::nonNull).toList();
     }
 }

@@ -75,6 +75,11 @@ final class SharedSubscriptions {
         return members.size();
     }
 
+    /** By which it is in its groups. */
+    List<Subscription> all() {
+        return members.stream().map(it -> it.subscription).toList();
+    }
+
     /** The client knows that it is in a group. */
     void open(AddressFilter filter) {
         Member member = member(filter);

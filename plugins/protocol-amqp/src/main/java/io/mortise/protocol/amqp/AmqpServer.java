@@ -7,9 +7,12 @@ import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.handler.AmqpChannelHandler;
 import io.mortise.protocol.amqp.handler.LoopHandlers;
+import io.mortise.protocol.amqp.host.AdministeredQueues;
+import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.management.ManagementContext;
 import io.mortise.protocol.amqp.management.ManagementServer;
+import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.prometheus.MetricsServer;
 import io.mortise.protocol.amqp.session.AmqpSettings;
 import io.mortise.protocol.amqp.session.ConnectionLoop;
@@ -18,21 +21,30 @@ import io.mortise.protocol.amqp.session.Limits;
 import io.mortise.protocol.amqp.session.Usage;
 import io.mortise.protocol.amqp.traffic.Traffic;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.ProtocolQueues;
+import io.mortise.spi.protocol.TopicNaming;
 import io.netty.channel.EventLoop;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
 /** The started plugin: takes connections, one set of handlers for each event loop. */
-final class AmqpServer implements Protocol {
+final class AmqpServer implements Protocol, ProtocolQueues, TopicNaming {
     private final ProtocolContext context;
     private final AmqpSettings settings;
     private final Counters counters;
     private final Usage usage;
     private final Traffic traffic = new Traffic();
     private final VirtualHosts hosts;
+    private final AdministeredQueues queues;
     private final Registration gauge;
     private final Registration revocations;
     private final DiskAlarm alarm;
@@ -48,6 +60,7 @@ final class AmqpServer implements Protocol {
         this.counters = Counters.in(context.metrics());
         this.usage = new Usage(settings, new Limits(context.definitions()));
         this.hosts = new VirtualHosts(context, traffic);
+        this.queues = new AdministeredQueues(hosts);
         this.gauge =
                 context.metrics()
                         .gauge("mortise_amqp_connections", "Open connections", loops::connections);
@@ -79,6 +92,30 @@ final class AmqpServer implements Protocol {
     void accept(Connection connection) {
         LoopHandlers handlers = loops.accept(connection);
         connection.channel().pipeline().addLast(new AmqpChannelHandler(handlers, connection));
+    }
+
+    @Override
+    public @Nullable Description describeQueue(TenantId tenant, String queue) {
+        return queues.describeQueue(tenant, queue);
+    }
+
+    @Override
+    public @Nullable Death deathOf(StoredMessage message) {
+        return queues.deathOf(message);
+    }
+
+    @Override
+    public CompletionStage<Void> replay(TenantId tenant, StoredMessage message) {
+        return queues.replay(tenant, message);
+    }
+
+    @Override
+    public Map<String, String> namesOf(Topic topic) {
+        return Addresses.names(
+                topic.name(),
+                name ->
+                        VirtualHost.SYSTEM_EXCHANGES.stream()
+                                .anyMatch(it -> it.name().equals(name)));
     }
 
     @Override

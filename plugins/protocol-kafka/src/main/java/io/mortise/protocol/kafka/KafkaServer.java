@@ -4,6 +4,7 @@
 package io.mortise.protocol.kafka;
 
 import io.mortise.protocol.kafka.codec.FrameDecoder;
+import io.mortise.protocol.kafka.coordinator.GroupChanges;
 import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
 import io.mortise.protocol.kafka.coordinator.GroupListing;
 import io.mortise.protocol.kafka.coordinator.GroupSettings;
@@ -17,12 +18,14 @@ import io.mortise.protocol.kafka.session.Traffic;
 import io.mortise.protocol.kafka.session.WarmUp;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.plugin.PluginConfig;
 import io.mortise.spi.protocol.Connection;
-import io.mortise.spi.protocol.ConsumerGroups;
+import io.mortise.spi.protocol.ConsumerGroupChanges;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.TopicNaming;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.timeout.IdleStateHandler;
@@ -37,7 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** A started plugin: its listener and its connections. */
-final class KafkaServer implements Protocol, ConsumerGroups {
+final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     private static final int DEFAULT_PORT = 9092;
     private static final int FIRST_FRAME_TIMEOUT_SECONDS = 10;
 
@@ -60,6 +63,7 @@ final class KafkaServer implements Protocol, ConsumerGroups {
     private final int sendBufferBytes;
     private final GroupCoordinators groups;
     private final GroupListing listing;
+    private final GroupChanges changes;
     private final ApiTable apis;
     private final Traffic traffic;
     private final Set<KafkaConnection> connections = ConcurrentHashMap.newKeySet();
@@ -87,6 +91,7 @@ final class KafkaServer implements Protocol, ConsumerGroups {
                                 groupConfigs(config),
                                 Math.toIntExact(config.integer("groups.partitions"))));
         this.listing = new GroupListing(groups);
+        this.changes = new GroupChanges(groups, context.broker().topics());
         FetchSessions sessions =
                 new FetchSessions(
                         context,
@@ -151,6 +156,21 @@ final class KafkaServer implements Protocol, ConsumerGroups {
     @Override
     public CompletionStage<Group> group(TenantId tenant, String name) {
         return listing.group(tenant, name);
+    }
+
+    @Override
+    public CompletionStage<Void> moveGroup(TenantId tenant, String name, List<Position> positions) {
+        return changes.move(tenant, name, positions);
+    }
+
+    @Override
+    public CompletionStage<Void> deleteGroup(TenantId tenant, String name) {
+        return changes.delete(tenant, name);
+    }
+
+    @Override
+    public Map<String, String> namesOf(Topic topic) {
+        return Map.of("topic", topic.name());
     }
 
     @Override

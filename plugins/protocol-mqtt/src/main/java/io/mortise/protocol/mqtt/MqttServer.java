@@ -10,15 +10,19 @@ import io.mortise.protocol.mqtt.session.ConnectionLoop;
 import io.mortise.protocol.mqtt.session.Counters;
 import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.TopicNaming;
 import io.netty.channel.EventLoop;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
+
 /** The started plugin: takes connections, one set of handlers for each event loop. */
-final class MqttServer implements Protocol {
+final class MqttServer implements Protocol, TopicNaming {
     private final ProtocolContext context;
     private final MqttSettings settings;
     private final Counters counters;
@@ -46,6 +50,11 @@ final class MqttServer implements Protocol {
         LoopHandlers handlers = loops.accept(connection);
         counters.openedConnections().add(1);
         connection.channel().pipeline().addLast(new MqttChannelHandler(handlers, connection));
+    }
+
+    @Override
+    public Map<String, String> namesOf(Topic topic) {
+        return Map.of("publish", topic.name(), "filter", topic.name() + "/#");
     }
 
     @Override

@@ -7,7 +7,12 @@ import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
 import io.mortise.protocol.amqp.mapping.DeadLetter;
 import io.mortise.protocol.amqp.mapping.RoutingKeys;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Message;
+import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.queue.QueueOptions;
@@ -243,6 +248,39 @@ final class QueueKeeper implements LanePublisher.Events {
         } finally {
             payload.release();
         }
+    }
+
+    /**
+     * Publishes for the administration.
+     *
+     * @param message its payload is taken
+     * @return completes once it is durable
+     */
+    CompletionStage<Void> publish(Message message) {
+        var done = new CompletableFuture<Void>();
+        PublishCallback told =
+                refusal -> {
+                    if (refusal == null) {
+                        done.complete(null);
+                    } else {
+                        done.completeExceptionally(new RefusedException(refusal));
+                    }
+                };
+        publisher
+                .lane()
+                .execute(
+                        () -> {
+                            if (publisher.isOpen()) {
+                                publisher.publisher().publishAuthorized(message, told);
+                            } else {
+                                message.payload().release();
+                                told.completed(
+                                        new Refusal(
+                                                Reason.NOT_READY,
+                                                "vhost '" + host.name() + "' is not open"));
+                            }
+                        });
+        return done;
     }
 
     /** Lets go of everything that the broker would call back. */

@@ -519,6 +519,10 @@ public final class VirtualHost {
                 names.stream().map(declared::get).filter(Objects::nonNull).toList(), executor);
     }
 
+    QueueKeeper keeper() {
+        return keeper;
+    }
+
     // Policies
 
     private void applyPolicies() {

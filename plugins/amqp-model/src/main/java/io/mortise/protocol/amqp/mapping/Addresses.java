@@ -15,6 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Where the messages of an exchange lie. Each has an address of its own, and behind it the words of
@@ -108,6 +110,31 @@ public final class Addresses {
     public static @Nullable String topic(Exchange exchange) {
         List<String> levels = levels(exchange);
         return levels.isEmpty() ? null : levels.get(0);
+    }
+
+    /**
+     * Exchange, routing key and binding key of a topic's messages; a key is empty where the topic
+     * does not say it. Nothing for the topic that transient exchanges share.
+     *
+     * @param isExchange whether there is an exchange of a name
+     */
+    public static Map<String, String> names(String topic, Predicate<String> isExchange) {
+        if (topic.equals(TRANSIENT_TOPIC)) {
+            return Map.of();
+        }
+        boolean system =
+                topic.startsWith("amq.")
+                        && !topic.equals(Exchange.AMQ_TOPIC)
+                        && isExchange.test(topic);
+        Origin origin = system ? new Origin(topic, "") : origin(topic);
+        boolean shared = origin.exchange().equals(Exchange.AMQ_TOPIC);
+        return Map.of(
+                "exchange",
+                origin.exchange(),
+                "routingKey",
+                origin.routingKey(),
+                "bindingKey",
+                shared ? origin.routingKey() + ".#" : "");
     }
 
     /** Exchange and routing key of a message that another protocol published. */

@@ -4,6 +4,7 @@ package io.mortise.protocol.amqp.mapping;
 
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.FieldValue;
+import io.mortise.spi.protocol.ProtocolQueues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * What a message's headers tell of how it died: RabbitMQ's {@code x-death}, with one table for each
@@ -102,6 +104,29 @@ public final class Deaths {
         }
         return false;
     }
+
+    /** The latest death in the headers of {@link #add}, or null. */
+    static @Nullable Latest latest(FieldTable headers) {
+        List<FieldTable> all = all(headers);
+        if (all.isEmpty()) {
+            return null;
+        }
+        FieldTable death = all.getFirst();
+        FieldValue time = death.get("time");
+        return new Latest(
+                new ProtocolQueues.Death(
+                        Objects.requireNonNullElse(text(death, "queue"), ""),
+                        Objects.requireNonNullElse(text(death, "reason"), ""),
+                        count(death),
+                        time != null && time.value() instanceof Instant at
+                                ? at.toEpochMilli()
+                                : -1),
+                Objects.requireNonNullElse(text(death, "exchange"), ""),
+                RoutingKeys.texts(death, "routing-keys"));
+    }
+
+    /** A death, with the exchange and the routing keys by which the message had come there. */
+    record Latest(ProtocolQueues.Death death, String exchange, List<String> routingKeys) {}
 
     private static List<FieldTable> all(FieldTable headers) {
         List<FieldTable> all = new ArrayList<>();

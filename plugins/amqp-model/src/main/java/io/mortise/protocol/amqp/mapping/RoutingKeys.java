@@ -113,7 +113,7 @@ public record RoutingKeys(List<String> all, List<String> hidden, boolean died) {
         return properties.change().headers(headers).build();
     }
 
-    private static List<String> texts(FieldTable headers, String name) {
+    static List<String> texts(FieldTable headers, String name) {
         FieldValue value = headers.get(name);
         if (value == null) {
             return List.of();

@@ -11,10 +11,12 @@ import io.mortise.protocol.amqp.codec.method.BasicPublish;
 import io.mortise.protocol.amqp.codec.method.ChannelClose;
 import io.mortise.protocol.amqp.codec.method.ChannelCloseOk;
 import io.mortise.protocol.amqp.codec.method.Method;
+import io.mortise.protocol.amqp.session.ClientActivity;
 import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.protocol.amqp.session.ClientConnection.State;
 import io.mortise.protocol.amqp.session.Content;
+import io.mortise.spi.protocol.ConnectedClient;
 import io.mortise.spi.protocol.Connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -33,7 +35,7 @@ import java.io.IOException;
  * together, and hands methods to the request handlers.
  */
 public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
-        implements FrameReader.Sink, ClientConnection.Events {
+        implements FrameReader.Sink, ClientConnection.Events, ConnectedClient {
     private static final Logger LOG = LoggerFactory.getLogger(AmqpChannelHandler.class);
 
     private final LoopHandlers handlers;
@@ -265,5 +267,17 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
         } else if (method instanceof ChannelClose) {
             channel.send(new ChannelCloseOk());
         }
+    }
+
+    // The administration
+
+    @Override
+    public Activity activity() {
+        return ClientActivity.of(connection);
+    }
+
+    @Override
+    public void disconnect(String reason) {
+        connection.close(new AmqpException(ReplyCode.CONNECTION_FORCED, reason), null);
     }
 }

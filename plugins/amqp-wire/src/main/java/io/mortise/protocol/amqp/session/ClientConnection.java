@@ -262,9 +262,13 @@ public final class ClientConnection extends OpenConnection {
         login = admission.principal();
         principal = login;
         renewed(admission);
-        FieldValue given = properties.get("connection_name");
-        connection().identified(given == null ? "" : String.valueOf(given.value()), login);
+        identify();
         connection().established();
+    }
+
+    private void identify() {
+        FieldValue given = properties.get("connection_name");
+        connection().identified(given == null ? "" : String.valueOf(given.value()), principal);
     }
 
     /** The login holds for as long as this says. */
@@ -294,6 +298,7 @@ public final class ClientConnection extends OpenConnection {
     /** The client is known so in the virtual host that it asked for. */
     public void entered(Principal known) {
         principal = known;
+        identify(); // it is listed in the tenant of its virtual host
     }
 
     /** connection.open was granted. */

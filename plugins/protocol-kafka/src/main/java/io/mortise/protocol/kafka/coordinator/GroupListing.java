@@ -68,7 +68,7 @@ public final class GroupListing implements ConsumerGroups {
                 });
     }
 
-    private static RefusedException unknown(String name) {
+    static RefusedException unknown(String name) {
         return new RefusedException(
                 Reason.UNKNOWN_RESOURCE, "there is no consumer group '" + name + "'");
     }
@@ -118,7 +118,7 @@ public final class GroupListing implements ConsumerGroups {
         return positions;
     }
 
-    private static GroupClient client(ApiKeys api) {
+    static GroupClient client(ApiKeys api) {
         return new GroupClient(
                 "",
                 InetAddress.getLoopbackAddress(),

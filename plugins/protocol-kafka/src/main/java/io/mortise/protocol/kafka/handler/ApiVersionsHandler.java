@@ -39,6 +39,11 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
                 request.version() < WITH_SOFTWARE
                         || (SOFTWARE.matcher(asked.clientSoftwareName()).matches()
                                 && SOFTWARE.matcher(asked.clientSoftwareVersion()).matches());
+        if (legal) {
+            request.connection()
+                    .notes()
+                    .software(asked.clientSoftwareName(), asked.clientSoftwareVersion());
+        }
         request.respond(
                 legal
                         ? versions(request.version())

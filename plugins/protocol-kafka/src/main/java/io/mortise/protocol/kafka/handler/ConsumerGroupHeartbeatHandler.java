@@ -29,6 +29,8 @@ public final class ConsumerGroupHeartbeatHandler
         } else if (!mayDescribeTopics(client, asked)) {
             request.respond(failed(request, Errors.TOPIC_AUTHORIZATION_FAILED));
         } else {
+            boolean leaves = asked.memberEpoch() < 0;
+            request.connection().notes().group(leaves ? "" : asked.groupId());
             respond(request, groups.consumerGroupHeartbeat(client(request), asked));
         }
     }

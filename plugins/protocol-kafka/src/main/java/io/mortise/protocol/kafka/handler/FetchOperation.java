@@ -103,6 +103,7 @@ final class FetchOperation {
         if (session != null) {
             session.acquire(this::endWait);
         }
+        connection.notes().fetches(targets);
         request.onCancel(this::cancel);
         startReading();
     }

@@ -3,17 +3,23 @@
 
 package io.mortise.protocol.kafka.handler;
 
+import io.mortise.protocol.kafka.session.ClientNotes;
 import io.mortise.protocol.kafka.session.KafkaConnection;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.protocol.ConnectedClient.Source;
 
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 
 /** The topics and partitions of one fetch, or of a session's fetches. Event loop. */
-final class FetchTargets {
+final class FetchTargets implements ClientNotes.Fetched {
     private final List<FetchedTopic> topics = new ArrayList<>(4);
     private final List<FetchSlot> slots = new ArrayList<>(4);
     private int first;
@@ -79,5 +85,22 @@ final class FetchTargets {
 
     void releaseRecords() {
         slots.forEach(FetchSlot::releaseRecords);
+    }
+
+    @Override
+    public List<Source> sources() {
+        Map<String, StringJoiner> byTopic = new TreeMap<>();
+        for (FetchSlot slot : slots) {
+            Partition log = slot.readable();
+            if (log != null) {
+                byTopic.computeIfAbsent(
+                                log.topic().name(),
+                                _ -> new StringJoiner(", ", "fetches partition ", ""))
+                        .add(log.index() + " at offset " + slot.fetchOffset());
+            }
+        }
+        return byTopic.entrySet().stream()
+                .map(it -> new Source(it.getKey(), it.getValue().toString()))
+                .toList();
     }
 }

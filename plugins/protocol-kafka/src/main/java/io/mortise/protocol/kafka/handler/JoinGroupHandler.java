@@ -30,6 +30,7 @@ public final class JoinGroupHandler extends GroupHandler<JoinGroupRequestData> {
             // Static membership came with version 5 (KIP-345).
             request.respond(failed(request, Errors.UNSUPPORTED_VERSION));
         } else {
+            request.connection().notes().group(asked.groupId());
             respond(
                     request,
                     groups.joinGroup(client(request), asked)

@@ -7,6 +7,7 @@ import io.mortise.protocol.kafka.codec.ByteBufReadable;
 import io.mortise.protocol.kafka.codec.MalformedRequestException;
 import io.mortise.protocol.kafka.codec.RequestHeader;
 import io.mortise.protocol.kafka.codec.ResponseFrame;
+import io.mortise.spi.protocol.ConnectedClient;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
@@ -35,7 +36,7 @@ import java.util.Set;
  * their order; while too many of them, or too many of their bytes, wait, or the client does not
  * read its answers, nothing more is read.
  */
-public final class KafkaConnection extends ChannelInboundHandlerAdapter {
+public final class KafkaConnection extends ChannelInboundHandlerAdapter implements ConnectedClient {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
     /**
@@ -51,6 +52,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final ApiTable apis;
     private final Identity identity;
     private final Traffic traffic;
+    private final ClientNotes notes = new ClientNotes();
     private final Deque<ByteBuf> backlog = new ArrayDeque<>();
     private final Deque<Request<?>> waiting = new ArrayDeque<>();
     private final Runnable flush = this::flush;
@@ -79,6 +81,22 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
     /** The plugin's counters. */
     public Traffic traffic() {
         return traffic;
+    }
+
+    /** What the client has told of itself. */
+    public ClientNotes notes() {
+        return notes;
+    }
+
+    @Override
+    public Activity activity() {
+        return notes.activity(waiting.size());
+    }
+
+    /** Kafka has no goodbye. */
+    @Override
+    public void disconnect(String reason) {
+        fail(reason);
     }
 
     /** What the kernel knows of it. */

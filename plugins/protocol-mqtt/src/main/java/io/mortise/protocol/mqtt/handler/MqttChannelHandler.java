@@ -26,6 +26,7 @@ import io.mortise.protocol.mqtt.session.ClientConnection.State;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Receiver;
+import io.mortise.spi.protocol.ConnectedClient;
 import io.mortise.spi.protocol.Connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -37,13 +38,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.List;
 
 /**
  * The one handler of a client's channel: cuts frames, hands packets to the request handlers, and is
  * the receiving end of the client's session.
  */
 public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
-        implements Receiver, FrameAssembler.Frames {
+        implements Receiver, FrameAssembler.Frames, ConnectedClient {
     private static final Logger LOG = LoggerFactory.getLogger(MqttChannelHandler.class);
 
     private final LoopHandlers handlers;
@@ -201,6 +203,22 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         } else {
             connection.fault(malformed.reason(), malformed.text());
         }
+    }
+
+    // The administration
+
+    @Override
+    public Activity activity() {
+        return new Activity(
+                List.of(),
+                0,
+                connection.details(),
+                connection.isConnected() ? connection.clientId() : null);
+    }
+
+    @Override
+    public void disconnect(String reason) {
+        connection.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, reason);
     }
 
     // The session

@@ -23,6 +23,8 @@ import io.netty.buffer.ByteBufUtil;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
@@ -97,6 +99,22 @@ public final class ClientConnection extends OpenConnection {
     /** The client's Maximum Packet Size. */
     public int maxPacketBytes() {
         return maxPacketBytes;
+    }
+
+    /** What was agreed on, for people; nothing before that. */
+    public Map<String, String> details() {
+        Map<String, String> details = new LinkedHashMap<>();
+        if (isConnected()) {
+            int keepAliveSeconds =
+                    Math.ceilDiv(keepAliveTicks * 2, 3 * ConnectionLoop.TICKS_PER_SECOND);
+            details.put("version", version.isV5() ? "5.0" : "3.1.1");
+            details.put("keep alive", keepAliveSeconds == 0 ? "none" : keepAliveSeconds + " s");
+            details.put(
+                    "session expiry",
+                    sessionExpirySeconds == 0xFFFF_FFFFL ? "never" : sessionExpirySeconds + " s");
+            details.put("session resumed", session().present() ? "yes" : "no");
+        }
+        return details;
     }
 
     /** The authenticators know who the client is. */

@@ -1,0 +1,93 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.admin;
+
+import io.mortise.kernel.delivery.BrowsedMessage;
+import io.mortise.kernel.delivery.MessageBrowser;
+import io.mortise.kernel.queue.WaitingMessages;
+import io.mortise.kernel.queue.WaitingMessages.Run;
+import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.protocol.ProtocolQueues.Death;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** One look at the first messages of a queue, which takes none of them. Blocks. */
+final class QueuePreview {
+    private static final int DEFAULT_MESSAGES = 100;
+    private static final int MOST_MESSAGES = 1_000;
+    private static final long MOST_BYTES = 8 << 20;
+
+    private final AdministeredQueue queue;
+    private final MessageBrowser browser;
+    private final int limit;
+    private final int valueBytes;
+    private long bytes;
+
+    private record Shown(long timestampMillis, Map<String, Object> row) {}
+
+    QueuePreview(AdminCall call, AdministeredQueue queue, MessageBrowser browser) {
+        AdminCall.Query query = call.query("limit", "valueBytes");
+        this.queue = queue;
+        this.browser = browser;
+        this.limit = (int) query.number("limit", DEFAULT_MESSAGES, 1, MOST_MESSAGES);
+        this.valueBytes = (int) query.number("valueBytes", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
+    }
+
+    /** By priority, then by time. */
+    List<Map<String, Object>> rows() {
+        WaitingMessages waiting = queue.waiting();
+        List<Map<String, Object>> rows = new ArrayList<>();
+        while (rows.size() < limit && bytes < MOST_BYTES) {
+            List<Run> runs = waiting.next(limit - rows.size()).toCompletableFuture().join();
+            if (runs.isEmpty()) {
+                break;
+            }
+            read(runs).stream()
+                    .sorted(Comparator.comparingLong(Shown::timestampMillis))
+                    .forEach(it -> rows.add(it.row()));
+        }
+        return rows;
+    }
+
+    private List<Shown> read(List<Run> runs) {
+        List<Shown> shown = new ArrayList<>();
+        for (Run run : runs) {
+            Topic topic = run.partition().topic();
+            boolean room =
+                    browser.pick(
+                            run.partition(),
+                            run.offsets(),
+                            (message, stored) -> {
+                                shown.add(
+                                        new Shown(
+                                                message.timestampMillis(),
+                                                row(topic, message, stored)));
+                                bytes += Math.min(valueBytes, stored.payload().readableBytes());
+                                return bytes < MOST_BYTES;
+                            });
+            if (!room) {
+                break;
+            }
+        }
+        return shown;
+    }
+
+    private Map<String, Object> row(Topic topic, BrowsedMessage message, StoredMessage stored) {
+        Map<String, Object> row = MessageRoutes.row(topic, message, valueBytes);
+        Death death = queue.deathOf(stored);
+        if (death != null) {
+            Map<String, Object> told = new LinkedHashMap<>();
+            told.put("reason", death.reason());
+            told.put("queue", death.queue());
+            told.put("count", death.count());
+            told.put("time", death.timeMillis());
+            row.put("death", told);
+        }
+        return row;
+    }
+}

@@ -1,0 +1,90 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.listener;
+
+import io.mortise.spi.protocol.ConnectedClient;
+import io.mortise.spi.protocol.ConnectedClient.Activity;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/** Asks the protocol of one connection about its client, on the connection's loop. Any thread. */
+public final class ClientControl {
+    /** A client that reads nothing any more never gets the protocol's goodbye. */
+    private static final int GOODBYE_SECONDS = 2;
+
+    private static final Activity UNKNOWN = new Activity(List.of(), 0, Map.of(), null);
+
+    private final Channel channel;
+
+    ClientControl(Channel channel) {
+        this.channel = channel;
+    }
+
+    /** What the client does; nothing if its protocol does not say, or it is gone. */
+    public CompletionStage<Activity> activity() {
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        ConnectedClient client = handler();
+                        return client == null ? UNKNOWN : client.activity();
+                    },
+                    channel.eventLoop());
+        } catch (RejectedExecutionException loopEnded) {
+            return CompletableFuture.completedFuture(UNKNOWN);
+        }
+    }
+
+    /**
+     * Closes the connection.
+     *
+     * @param reason told to the client if its protocol can, and to the log
+     * @return completes when the socket is closed
+     */
+    public CompletionStage<Void> close(String reason) {
+        var closed = new CompletableFuture<Void>();
+        try {
+            channel.eventLoop().execute(() -> close(reason, closed));
+        } catch (RejectedExecutionException loopEnded) {
+            closed.complete(null);
+        }
+        return closed;
+    }
+
+    private void close(String reason, CompletableFuture<Void> closed) {
+        Future<?> patience =
+                channel.eventLoop()
+                        .schedule(() -> channel.close(), GOODBYE_SECONDS, TimeUnit.SECONDS);
+        channel.closeFuture()
+                .addListener(
+                        _ -> {
+                            patience.cancel(false);
+                            closed.complete(null);
+                        });
+        ConnectedClient client = handler();
+        if (client == null) {
+            Closings.tell(channel, reason);
+            channel.close();
+        } else {
+            client.disconnect(reason);
+        }
+    }
+
+    private @Nullable ConnectedClient handler() {
+        for (Map.Entry<String, ChannelHandler> each : channel.pipeline()) {
+            if (each.getValue() instanceof ConnectedClient client) {
+                return client;
+            }
+        }
+        return null;
+    }
+}

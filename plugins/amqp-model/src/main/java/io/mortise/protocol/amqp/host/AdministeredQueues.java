@@ -1,0 +1,95 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.amqp.host;
+
+import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
+import io.mortise.protocol.amqp.mapping.Addresses;
+import io.mortise.protocol.amqp.mapping.InboundMapping;
+import io.mortise.protocol.amqp.mapping.ReplayedLetter;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.protocol.ProtocolQueues;
+import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The queues of all virtual hosts as the broker's administration sees them. Any thread. */
+public final class AdministeredQueues implements ProtocolQueues {
+    private final VirtualHosts hosts;
+
+    public AdministeredQueues(VirtualHosts hosts) {
+        this.hosts = hosts;
+    }
+
+    @Override
+    public @Nullable Description describeQueue(TenantId tenant, String name) {
+        DeclaredQueue queue = hosts.of(tenant).queue(DeclaredQueue.clientsName(name));
+        if (queue == null) {
+            return null;
+        }
+        Map<String, String> details = new LinkedHashMap<>();
+        details.put("type", queue.flowType().name().toLowerCase(Locale.ROOT));
+        if (queue.isStream()) {
+            details.put("topic", Addresses.topicOfStream(queue.name()));
+        }
+        details.put("exclusive", queue.owner() == null ? "no" : "yes");
+        details.put("auto-delete", queue.autoDelete() ? "yes" : "no");
+        DeadLetterTarget target = queue.settings().deadLetters();
+        if (target != null) {
+            details.put(
+                    "dead letter exchange",
+                    target.exchange().isEmpty() ? "(default)" : target.exchange());
+            if (target.routingKey() != null) {
+                details.put("dead letter routing key", target.routingKey());
+            }
+        }
+        queue.arguments()
+                .values()
+                .forEach(
+                        (argument, value) ->
+                                details.put("argument " + argument, String.valueOf(value.value())));
+        return new Description(queue.name(), details);
+    }
+
+    @Override
+    public @Nullable Death deathOf(StoredMessage message) {
+        ReplayedLetter letter = ReplayedLetter.of(message);
+        return letter == null ? null : letter.death();
+    }
+
+    @Override
+    public CompletionStage<Void> replay(TenantId tenant, StoredMessage message) {
+        ReplayedLetter letter = ReplayedLetter.of(message);
+        if (letter == null) {
+            return refused(Reason.INVALID_REQUEST, "it is no dead letter");
+        }
+        VirtualHost host = hosts.of(tenant);
+        String name = letter.death().queue();
+        DeclaredQueue queue = host.queue(name);
+        if (queue == null) {
+            return refused(Reason.UNKNOWN_RESOURCE, "queue '" + name + "' does not exist any more");
+        }
+        if (!queue.queue().accepts()) {
+            return refused(Reason.QUOTA_EXCEEDED, "queue '" + name + "' is full");
+        }
+        // The address that only this queue reads: its exchange would reach every bound queue again.
+        return host.keeper()
+                .publish(
+                        InboundMapping.message(
+                                host.addressOf(name),
+                                letter.headers(),
+                                Unpooled.copiedBuffer(message.payload())));
+    }
+
+    private static CompletionStage<Void> refused(Reason reason, String message) {
+        return CompletableFuture.failedFuture(new RefusedException(reason, message));
+    }
+}

@@ -1,0 +1,63 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.amqp.session;
+
+import io.mortise.protocol.amqp.codec.FieldValue;
+import io.mortise.spi.protocol.ConnectedClient.Activity;
+import io.mortise.spi.protocol.ConnectedClient.Source;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+
+/** What a connection's client does, as the broker's administration shows it. On its loop. */
+public final class ClientActivity {
+    private ClientActivity() {}
+
+    /** Its consumers, and what it has not acknowledged, be it of these or of basic.get. */
+    public static Activity of(ClientConnection connection) {
+        List<Source> consumers = new ArrayList<>();
+        int unacknowledged = 0;
+        for (ClientChannel channel : connection.channels()) {
+            channel.consumers().forEach(it -> consumers.add(source(channel, it)));
+            unacknowledged += channel.unsettled().count();
+        }
+        return new Activity(consumers, unacknowledged, details(connection), null);
+    }
+
+    private static Source source(ClientChannel channel, ChannelConsumer consumer) {
+        var detail = new StringJoiner(", ");
+        detail.add("consumer " + consumer.tag() + " on channel " + channel.number());
+        if (consumer.settles()) {
+            int prefetch = consumer.terms().prefetch();
+            detail.add(prefetch == 0 ? "no prefetch limit" : "prefetch " + prefetch);
+            detail.add(consumer.unsettled() + " unacknowledged");
+        } else {
+            detail.add("no acknowledgements");
+        }
+        return new Source(consumer.queue(), detail.toString());
+    }
+
+    private static Map<String, String> details(ClientConnection connection) {
+        Map<String, String> details = new LinkedHashMap<>();
+        String software = (told(connection, "product") + " " + told(connection, "version")).strip();
+        if (!software.isEmpty()) {
+            details.put("software", software);
+        }
+        if (connection.isOpen()) {
+            int heartbeat = connection.heartbeatSeconds();
+            details.put("virtual host", connection.virtualHost());
+            details.put("channels", Integer.toString(connection.channels().size()));
+            details.put("heartbeat", heartbeat == 0 ? "none" : heartbeat + " s");
+            details.put("state", connection.isHeldBack() ? "blocked" : "running");
+        }
+        return details;
+    }
+
+    private static String told(ClientConnection connection, String property) {
+        FieldValue value = connection.properties().get(property);
+        return value != null && value.value() instanceof String text ? text : "";
+    }
+}

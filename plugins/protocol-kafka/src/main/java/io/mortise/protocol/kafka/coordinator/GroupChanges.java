@@ -1,0 +1,106 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.coordinator;
+
+import io.mortise.protocol.kafka.mapping.TopicIds;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ConsumerGroupChanges;
+import io.mortise.spi.protocol.ConsumerGroups.Position;
+
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Changes groups for the broker's administration, by the requests that Kafka's admin client sends:
+ * so it is the coordinator that refuses while a group has members, and none can join in between.
+ */
+public final class GroupChanges {
+    private final GroupCoordinators coordinators;
+    private final Topics topics;
+
+    public GroupChanges(GroupCoordinators coordinators, Topics topics) {
+        this.coordinators = coordinators;
+        this.topics = topics;
+    }
+
+    /** See {@link ConsumerGroupChanges#moveGroup}. */
+    public CompletionStage<Void> move(TenantId tenant, String name, List<Position> positions) {
+        Groups groups = coordinators.running(tenant);
+        if (groups == null) {
+            return CompletableFuture.failedFuture(GroupListing.unknown(name));
+        }
+        Map<String, OffsetCommitRequestTopic> byTopic = new LinkedHashMap<>();
+        for (Position position : positions) {
+            Topic topic = topics.find(tenant, position.topic());
+            if (topic == null) {
+                return CompletableFuture.failedFuture(
+                        new RefusedException(
+                                Reason.UNKNOWN_TOPIC,
+                                "there is no topic '" + position.topic() + "'"));
+            }
+            byTopic.computeIfAbsent(
+                            topic.name(),
+                            _ ->
+                                    new OffsetCommitRequestTopic()
+                                            .setName(topic.name())
+                                            .setTopicId(TopicIds.kafka(topic.id())))
+                    .partitions()
+                    .add(
+                            new OffsetCommitRequestPartition()
+                                    .setPartitionIndex(position.partition())
+                                    .setCommittedOffset(position.offset()));
+        }
+        var commit =
+                new OffsetCommitRequestData()
+                        .setGroupId(name)
+                        .setTopics(List.copyOf(byTopic.values()));
+        return groups.commitOffsets(GroupListing.client(ApiKeys.OFFSET_COMMIT), commit)
+                .thenAccept(
+                        answer ->
+                                answer.topics().stream()
+                                        .flatMap(it -> it.partitions().stream())
+                                        .forEach(it -> check(name, it.errorCode())));
+    }
+
+    /** See {@link ConsumerGroupChanges#deleteGroup}. */
+    public CompletionStage<Void> delete(TenantId tenant, String name) {
+        Groups groups = coordinators.running(tenant);
+        if (groups == null) {
+            return CompletableFuture.failedFuture(GroupListing.unknown(name));
+        }
+        return groups.deleteGroups(GroupListing.client(ApiKeys.DELETE_GROUPS), List.of(name))
+                .thenAccept(results -> results.forEach(it -> check(name, it.errorCode())));
+    }
+
+    private static void check(String group, short code) {
+        Errors error = Errors.forCode(code);
+        switch (error) {
+            case NONE -> {}
+            case GROUP_ID_NOT_FOUND -> throw GroupListing.unknown(group);
+            case UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS, NON_EMPTY_GROUP ->
+                    throw new RefusedException(
+                            Reason.IN_USE,
+                            "group '" + group + "' has members: stop its consumers first");
+            default ->
+                    throw new RefusedException(
+                            error.exception() instanceof RetriableException
+                                    ? Reason.NOT_READY
+                                    : Reason.INVALID_REQUEST,
+                            "group '" + group + "': " + error.message());
+        }
+    }
+}

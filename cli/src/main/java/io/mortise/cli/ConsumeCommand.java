@@ -17,7 +17,6 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
@@ -193,22 +192,11 @@ final class ConsumeCommand extends BrokerCommand {
         if (text.matches("[0-9]{4}-[0-9]{2}-[0-9]{2}T.+")) {
             return text;
         }
-        if (!text.matches("[0-9]{1,9}[smhd]")) {
-            throw CommandFailure.misused(
-                    "--since '"
-                            + text
-                            + "' is neither a time such as 2026-12-19T18:00:00Z nor a while ago"
-                            + " such as 90s, 10m, 2h, 7d");
+        Instant time = Moment.parse(text);
+        if (time == null) {
+            throw CommandFailure.misused("--since '" + text + "' is " + Moment.EXPECTED);
         }
-        long count = Long.parseLong(text.substring(0, text.length() - 1));
-        Duration ago =
-                switch (text.charAt(text.length() - 1)) {
-                    case 's' -> Duration.ofSeconds(count);
-                    case 'm' -> Duration.ofMinutes(count);
-                    case 'h' -> Duration.ofHours(count);
-                    default -> Duration.ofDays(count);
-                };
-        return Instant.now().minus(ago).toString();
+        return time.toString();
     }
 
     private JsonNode newest(ControlClient broker, long count) {

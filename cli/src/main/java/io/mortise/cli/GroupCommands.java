@@ -3,16 +3,27 @@
 package io.mortise.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import java.time.Instant;
 
 /** {@code group ...}. */
 @Command(
         name = "group",
         description = "Consumer groups, as Kafka's clients form them.",
         mixinStandardHelpOptions = true,
-        subcommands = {GroupCommands.List.class, GroupCommands.Describe.class})
+        subcommands = {
+            GroupCommands.List.class,
+            GroupCommands.Describe.class,
+            GroupCommands.Reset.class,
+            GroupCommands.Delete.class
+        })
 final class GroupCommands {
     private GroupCommands() {}
 
@@ -61,6 +72,98 @@ final class GroupCommands {
             }
             out().println();
             positions.print(out());
+        }
+    }
+
+    @Command(
+            name = "reset",
+            description = "Moves the positions of a group that has no members.",
+            footer = {
+                "",
+                "  mortise group reset billing --to earliest --dry-run",
+                "  mortise group reset billing --to 2h --topic orders"
+            })
+    static final class Reset extends BrokerCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        @Option(
+                names = "--to",
+                required = true,
+                paramLabel = "WHERE",
+                description =
+                        "earliest, latest, an offset, a time (2026-12-19T18:00:00Z) or a while ago"
+                                + " (10m, 2h, 7d).")
+        private String to = "";
+
+        @Option(
+                names = "--topic",
+                paramLabel = "TOPIC",
+                description = "Only in this topic (default: wherever it has a position).")
+        private @Nullable String topic;
+
+        @Option(
+                names = "--partition",
+                paramLabel = "N",
+                description = "Only in this partition of it.")
+        private @Nullable Integer partition;
+
+        @Option(names = "--dry-run", description = "Shows what would change, and changes nothing.")
+        private boolean dryRun;
+
+        @Override
+        void run(ControlClient broker) {
+            ObjectNode body =
+                    target().put("topic", topic).put("partition", partition).put("preview", dryRun);
+            var moves = new Table("TOPIC", "PARTITION", "FROM", "TO", "LAG");
+            for (JsonNode each :
+                    broker.send("POST", "/groups/" + encoded(name) + "/reset", body)
+                            .path("positions")) {
+                moves.row(
+                        text(each, "topic"),
+                        text(each, "partition"),
+                        ListCommand.orDash(each, "from"),
+                        text(each, "to"),
+                        text(each, "lag"));
+            }
+            moves.print(out());
+            out().println(
+                            dryRun
+                                    ? "nothing is changed (--dry-run)"
+                                    : "group '" + Printable.line(name) + "' is reset");
+        }
+
+        private ObjectNode target() {
+            ObjectNode body = ControlClient.MAPPER.createObjectNode();
+            if (to.equalsIgnoreCase("earliest") || to.equalsIgnoreCase("latest")) {
+                return body.put("to", to);
+            }
+            if (to.matches("[0-9]{1,18}")) {
+                return body.put("to", "offset").put("offset", Long.parseLong(to));
+            }
+            Instant time = Moment.parse(to);
+            if (time == null) {
+                throw CommandFailure.misused(
+                        "--to '"
+                                + to
+                                + "' is not earliest, latest or an offset, and "
+                                + Moment.EXPECTED);
+            }
+            return body.put("to", "time").put("timestamp", Math.max(0, time.toEpochMilli()));
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Deletes a group that has no members, with its positions.")
+    static final class Delete extends BrokerCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        @Override
+        void run(ControlClient broker) {
+            broker.delete("/groups/" + encoded(name));
+            out().println("group '" + Printable.line(name) + "' is deleted");
         }
     }
 }

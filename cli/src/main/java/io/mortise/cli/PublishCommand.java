@@ -80,6 +80,12 @@ final class PublishCommand extends BrokerCommand {
             description = "Kept for MQTT clients that subscribe later.")
     private boolean retain;
 
+    @Option(
+            names = {"-q", "--qos"},
+            paramLabel = "0|1|2",
+            description = "As in MQTT (default: 1).")
+    private @Nullable Integer qos;
+
     @Option(names = "--expiry", paramLabel = "SECONDS", description = "Not delivered after that.")
     private long expirySeconds = -1;
 
@@ -127,6 +133,9 @@ final class PublishCommand extends BrokerCommand {
         }
         if (retain) {
             message.put("retain", true);
+        }
+        if (qos != null) {
+            message.put("qos", qos);
         }
         if (expirySeconds != -1) {
             message.put("expirySeconds", expirySeconds);

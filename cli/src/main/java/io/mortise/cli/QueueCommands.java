@@ -4,14 +4,23 @@ package io.mortise.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code queue ...}. */
 @Command(
         name = "queue",
         description = "Queues, as AMQP's clients declare them.",
         mixinStandardHelpOptions = true,
-        subcommands = QueueCommands.List.class)
+        subcommands = {
+            QueueCommands.List.class,
+            QueueCommands.Peek.class,
+            QueueCommands.Replay.class,
+            QueueCommands.Purge.class
+        })
 final class QueueCommands {
     private QueueCommands() {}
 
@@ -42,6 +51,85 @@ final class QueueCommands {
                 time(queue, "oldest"),
                 queue.path("durable").asBoolean() ? "yes" : "no"
             };
+        }
+    }
+
+    @Command(name = "peek", description = "Shows the first messages of a queue, and takes none.")
+    static final class Peek extends BrokerCommand {
+        private static final int SHOWN_BYTES = 200;
+
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        @Option(
+                names = {"-n", "--limit"},
+                paramLabel = "N",
+                description = "At most so many (default: 10).")
+        private int limit = 10;
+
+        @Override
+        void run(ControlClient broker) {
+            String path =
+                    "/queues/"
+                            + encoded(name)
+                            + "/messages?limit="
+                            + limit
+                            + "&valueBytes="
+                            + SHOWN_BYTES;
+            var table = new Table("TIME", "DIED IN", "REASON", "BYTES", "VALUE");
+            for (JsonNode each : broker.get(path).path("messages")) {
+                table.row(
+                        ListCommand.time(each, "timestamp"),
+                        ListCommand.orDash(each.path("death"), "queue"),
+                        ListCommand.orDash(each.path("death"), "reason"),
+                        text(each, "valueBytes"),
+                        MessageJson.shown(each, "value"));
+            }
+            table.print(out());
+        }
+    }
+
+    @Command(
+            name = "replay",
+            description = "Sends the dead letters in a queue back to the queues where they died.")
+    static final class Replay extends BrokerCommand {
+        @Parameters(paramLabel = "NAME", description = "The queue that holds the dead letters.")
+        private String name = "";
+
+        @Option(
+                names = {"-n", "--limit"},
+                paramLabel = "N",
+                description = "At most so many (default: all).")
+        private @Nullable Long limit;
+
+        @Override
+        void run(ControlClient broker) {
+            JsonNode body = ControlClient.MAPPER.createObjectNode().put("limit", limit);
+            JsonNode answer = broker.send("POST", "/queues/" + encoded(name) + "/replay", body);
+            out().println("replayed " + text(answer, "replayed"));
+            answer.path("skippedBecause")
+                    .properties()
+                    .forEach(
+                            it ->
+                                    out().println(
+                                                    "skipped "
+                                                            + it.getValue()
+                                                            + ": "
+                                                            + Printable.line(it.getKey())));
+        }
+    }
+
+    @Command(
+            name = "purge",
+            description = "Drops the messages that wait in a queue; those with consumers stay.")
+    static final class Purge extends BrokerCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        @Override
+        void run(ControlClient broker) {
+            JsonNode answer = broker.send("POST", "/queues/" + encoded(name) + "/purge", null);
+            out().println("purged " + text(answer, "purged"));
         }
     }
 }

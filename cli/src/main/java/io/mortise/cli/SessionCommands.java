@@ -12,7 +12,11 @@ import picocli.CommandLine.Parameters;
         name = "session",
         description = "MQTT sessions that are kept while their clients are away.",
         mixinStandardHelpOptions = true,
-        subcommands = {SessionCommands.List.class, SessionCommands.Describe.class})
+        subcommands = {
+            SessionCommands.List.class,
+            SessionCommands.Describe.class,
+            SessionCommands.Delete.class
+        })
 final class SessionCommands {
     private SessionCommands() {}
 
@@ -70,9 +74,30 @@ final class SessionCommands {
             out().println("kept           " + (expiry.isEmpty() ? "for ever" : expiry + " s"));
             out().println("in flight      " + text(session, "inFlight"));
             out().println("behind         " + text(session, "behind"));
+            if (session.hasNonNull("will")) {
+                out().println(
+                                "will           "
+                                        + Printable.line(text(session.path("will"), "topic")));
+            }
             for (JsonNode filter : session.path("subscriptions")) {
                 out().println("subscribed to  " + Printable.line(filter.asText()));
             }
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description =
+                    "Deletes a session with its subscriptions and what waits for it; closes its"
+                            + " client.")
+    static final class Delete extends BrokerCommand {
+        @Parameters(paramLabel = "CLIENT")
+        private String id = "";
+
+        @Override
+        void run(ControlClient broker) {
+            broker.delete("/sessions/" + encoded(id));
+            out().println("session '" + Printable.line(id) + "' is deleted");
         }
     }
 }

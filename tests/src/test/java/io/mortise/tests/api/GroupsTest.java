@@ -1,0 +1,150 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.api;
+
+import static io.mortise.tests.api.LiveApi.column;
+import static io.mortise.tests.api.LiveApi.json;
+import static io.mortise.tests.api.LiveApi.poll;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Resetting and deleting the groups of Kafka's consumers. */
+@Timeout(120)
+class GroupsTest {
+    @TempDir private static Path data;
+    private static LiveApi api;
+
+    @BeforeAll
+    static void start() throws Exception {
+        api = new LiveApi(data);
+    }
+
+    @AfterAll
+    static void stop() {
+        api.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void aGroupIsChangedOnlyWithoutMembers(String protocol) throws Exception {
+        String name = "of-" + protocol;
+        String path = "/groups/" + name;
+        topicOfThree(name);
+        try (var consumer = api.kafka(name, protocol)) {
+            consumer.subscribe(List.of(name));
+            poll(consumer, 3);
+            consumer.commitSync(Map.of(new TopicPartition(name, 0), new OffsetAndMetadata(3)));
+
+            assertThat(api.refused(409, "POST", path + "/reset", "{'to': 'earliest'}"))
+                    .contains("stop its consumers");
+            api.refused(409, "DELETE", path, "");
+            assertThat(api.command(0, "group", "reset", name, "--to", "earliest", "--dry-run"))
+                    .containsPattern(name + " +0 +3 +0 +3\n");
+        }
+        assertThat(
+                        api.await(path, it -> it.path("members").isEmpty())
+                                .at("/positions/0/offset")
+                                .asInt())
+                .isEqualTo(3);
+
+        assertThat(
+                        api.command(
+                                0,
+                                "group",
+                                "reset",
+                                name,
+                                "--to",
+                                "1",
+                                "--topic",
+                                name,
+                                "--partition",
+                                "0"))
+                .contains("is reset");
+
+        assertThat(api.get(path).path("lag").asInt()).isEqualTo(2);
+        try (var consumer = api.kafka(name, protocol)) {
+            consumer.subscribe(List.of(name));
+            assertThat(poll(consumer, 2)).containsExactly("b", "c");
+        }
+        api.await(path, it -> it.path("members").isEmpty());
+        api.command(0, "group", "delete", name);
+        api.refused(404, "GET", path, "");
+    }
+
+    @Test
+    void targetsOutsideTheLogBecomeItsEnds() throws Exception {
+        topicOfThree("ends");
+        try (var consumer = api.kafka("ends", "classic")) {
+            consumer.commitSync(Map.of(new TopicPartition("ends", 0), new OffsetAndMetadata(1)));
+        }
+        long last = api.get("/topics/ends").path("lastTimestamp").asLong();
+
+        assertThat(preview("'to': 'offset', 'offset': 99")).containsExactly("3");
+        assertThat(preview("'to': 'time', 'timestamp': 0")).containsExactly("0");
+        assertThat(preview("'to': 'time', 'timestamp': " + (last + 1))).containsExactly("3");
+        assertThat(preview("'to': 'earliest', 'offset': null")).containsExactly("0");
+        assertThat(
+                        api.post("/groups/ends/reset", "{'to': 'latest', 'topic': 'ends'}")
+                                .path("positions"))
+                .isEqualTo(
+                        json(
+                                """
+                                [{'topic': 'ends', 'partition': 0, 'from': 1, 'to': 3, 'lag': 0},
+                                 {'topic': 'ends', 'partition': 1, 'from': null, 'to': 0, 'lag': 0}]\
+                                """));
+        assertThat(api.command(0, "group", "reset", "ends", "--to", "1h"))
+                .containsPattern("ends +0 +3 +0 +3\n");
+
+        String reset = "/groups/ends/reset";
+        assertThat(api.refused(400, "POST", reset, "{}")).contains("'to' is missing");
+        assertThat(api.refused(400, "POST", reset, "{'to': 'time'}")).contains("needs 'timestamp'");
+        assertThat(api.refused(400, "POST", reset, "{'to': 'latest', 'offset': 1}"))
+                .contains("'offset' goes with");
+        assertThat(api.refused(400, "POST", reset, "{'to': 'latest', 'partition': 0}"))
+                .contains("needs a 'topic'");
+        assertThat(
+                        api.refused(
+                                400,
+                                "POST",
+                                reset,
+                                "{'to': 'latest', 'topic': 'ends', 'partition': 2}"))
+                .contains("no partition 2");
+        assertThat(api.refused(400, "POST", reset, "{'to': 'latest', 'previw': true}"))
+                .contains("'preview'");
+        api.refused(404, "POST", reset, "{'to': 'latest', 'topic': 'absent'}");
+        api.refused(404, "POST", "/groups/absent/reset", "{'to': 'latest'}");
+        assertThat(column(api.get("/groups?search=END").path("groups"), "lag"))
+                .containsExactly("3");
+    }
+
+    private static List<String> preview(String members) {
+        return column(
+                api.post("/groups/ends/reset", "{'preview': true, " + members + "}")
+                        .path("positions"),
+                "to");
+    }
+
+    /** Two partitions, of which the second is empty. */
+    private static void topicOfThree(String name) {
+        api.post("/topics", "{'name': '" + name + "', 'partitions': 2}");
+        for (String value : List.of("a", "b", "c")) {
+            api.post(
+                    "/messages",
+                    "{'topic': '%s', 'partition': 0, 'value': '%s'}".formatted(name, value));
+        }
+    }
+}

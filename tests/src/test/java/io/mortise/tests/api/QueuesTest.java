@@ -1,0 +1,230 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.api;
+
+import static io.mortise.tests.api.LiveApi.JSON;
+import static io.mortise.tests.api.LiveApi.column;
+import static io.mortise.tests.api.LiveApi.encoded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.GetResponse;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** Looking into queues, replaying their dead letters, and purging them. */
+@Timeout(120)
+class QueuesTest {
+    @TempDir private static Path data;
+    private static LiveApi api;
+    private static Connection connection;
+    private static Channel channel;
+
+    @BeforeAll
+    static void start() throws Exception {
+        api = new LiveApi(data);
+        connection = api.amqp("queues");
+        channel = connection.createChannel();
+        channel.confirmSelect();
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        connection.close();
+        api.close();
+    }
+
+    @Test
+    void aLookTakesNothingAndCountsAsNoDelivery() throws Exception {
+        declare("looked/at", Map.of("x-queue-type", "quorum", "x-delivery-limit", 1));
+        String path = "/queues/" + encoded("looked/at");
+        publish("looked/at", "taken", "first", "second");
+        long taken = channel.basicGet("looked/at", false).getEnvelope().getDeliveryTag();
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(values(path)).containsExactly("first", "second");
+        }
+        assertThat(
+                        column(
+                                api.get(path + "/messages?limit=1&valueBytes=3").path("messages"),
+                                "value"))
+                .containsExactly("fir");
+
+        GetResponse first = channel.basicGet("looked/at", true);
+        assertThat(first.getBody()).asString().isEqualTo("first");
+        assertThat(first.getEnvelope().isRedeliver()).isFalse();
+        assertThat(api.command(0, "queue", "purge", "looked/at")).isEqualTo("purged 1\n");
+        JsonNode queue = api.get(path);
+        assertThat(queue.path("ready").asInt()).isZero();
+        assertThat(queue.path("unacknowledged").asInt()).isOne();
+        assertThat(queue.at("/details/type").asText()).isEqualTo("quorum");
+        channel.basicAck(taken, false);
+        api.refused(404, "GET", "/queues/absent/messages", "");
+    }
+
+    @Test
+    void higherPrioritiesAreShownFirst() throws Exception {
+        declare("ranked", Map.of("x-max-priority", 5));
+        for (int priority : new int[] {0, 5, 2, 5}) {
+            channel.basicPublish(
+                    "",
+                    "ranked",
+                    new AMQP.BasicProperties.Builder().priority(priority).build(),
+                    ("p" + priority).getBytes(UTF_8));
+        }
+        channel.waitForConfirmsOrDie();
+
+        assertThat(values("/queues/ranked")).containsExactly("p5", "p5", "p2", "p0");
+    }
+
+    @Test
+    void aDeadLetterGoesBackToWhereItDiedAndNowhereElse() throws Exception {
+        channel.exchangeDeclare("shop", "topic", true);
+        declare("dead", Map.of());
+        declare("billing", dyingInto("dead"));
+        declare("shipping", Map.of());
+        channel.queueBind("billing", "shop", "order.*");
+        channel.queueBind("shipping", "shop", "#");
+        String everything = channel.queueDeclare().getQueue();
+        channel.queueBind(everything, "amq.topic", "#");
+        var properties =
+                new AMQP.BasicProperties.Builder()
+                        .messageId("m1")
+                        .headers(Map.of("mine", 7))
+                        .build();
+        channel.basicPublish("shop", "order.new", properties, "order".getBytes(UTF_8));
+        channel.waitForConfirmsOrDie();
+
+        for (int deaths = 1; deaths <= 2; deaths++) {
+            reject("billing", 1, "dead");
+            JsonNode death = api.get("/queues/dead/messages").at("/messages/0/death");
+            assertThat(death.path("queue").asText()).isEqualTo("billing");
+            assertThat(death.path("reason").asText()).isEqualTo("rejected");
+            assertThat(death.path("count").asInt()).isEqualTo(deaths);
+            assertThat(api.command(0, "queue", "peek", "dead"))
+                    .containsPattern("billing +rejected +5 +order");
+
+            assertThat(api.command(0, "queue", "replay", "dead")).isEqualTo("replayed 1\n");
+        }
+
+        assertThat(api.post("/queues/billing/replay", "").path("replayed").asInt())
+                .as("it is back")
+                .isZero();
+        GetResponse back = channel.basicGet("billing", true);
+        assertThat(back.getEnvelope().getExchange()).isEqualTo("shop");
+        assertThat(back.getEnvelope().getRoutingKey()).isEqualTo("order.new");
+        assertThat(back.getProps().getMessageId()).isEqualTo("m1");
+        assertThat(back.getProps().getHeaders()).containsEntry("mine", 7);
+        assertThat(channel.messageCount("billing")).isZero();
+        assertThat(channel.messageCount("dead")).isZero();
+        assertThat(channel.messageCount("shipping")).isOne();
+        assertThat(channel.messageCount(everything)).isZero();
+    }
+
+    @Test
+    void whatCannotGoBackStaysAndHoldsNothingUp() throws Exception {
+        declare("mixed", Map.of());
+        Map<String, Object> forged =
+                Map.of(
+                        "x-death",
+                        List.of(Map.of("queue", "alive", "reason", "rejected", "count", 1L)));
+        channel.basicPublish(
+                "",
+                "mixed",
+                new AMQP.BasicProperties.Builder().headers(forged).build(),
+                "forged".getBytes(UTF_8));
+        Map<String, Object> narrow = new HashMap<>(dyingInto("mixed"));
+        narrow.putAll(Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+        declare("full", narrow);
+        declare("removed", dyingInto("mixed"));
+        declare("alive", dyingInto("mixed"));
+        publish("full", "of full");
+        reject("full", 1, "mixed");
+        publish("full", "fills it");
+        publish("removed", "of removed");
+        reject("removed", 1, "mixed");
+        channel.queueDelete("removed");
+        publish("alive", "1", "2", "3");
+        reject("alive", 3, "mixed");
+
+        assertThat(api.post("/queues/mixed/replay", "{'limit': 2}"))
+                .isEqualTo(
+                        JSON.readTree(
+                                """
+                                {"replayed": 2, "skipped": 3, "skippedBecause": {"it is no dead letter": 1,
+                                 "queue 'full' is full": 1, "queue 'removed' does not exist any more": 1}}\
+                                """));
+
+        assertThat(values("/queues/alive")).containsExactly("1", "2");
+        assertThat(values("/queues/mixed")).containsExactly("forged", "of full", "of removed", "3");
+        assertThat(api.refused(400, "POST", "/queues/mixed/replay", "{'limit': 0}"))
+                .contains("1 or more");
+    }
+
+    @Test
+    void lettersThatDieAgainAtOnceAreReplayedOnce() throws Exception {
+        declare("again", Map.of());
+        Map<String, Object> brief = new HashMap<>(dyingInto("again"));
+        brief.put("x-message-ttl", 0);
+        declare("brief", brief);
+        int count = 1_200;
+        publish(
+                "brief",
+                IntStream.range(0, count).mapToObj(Integer::toString).toArray(String[]::new));
+        api.await("/queues/again", it -> it.path("ready").asInt() == count);
+
+        assertThat(api.post("/queues/again/replay", "{}").path("replayed").asInt())
+                .isEqualTo(count);
+
+        api.await("/queues/again", it -> it.path("ready").asInt() == count);
+        assertThat(api.get("/queues/again/messages?limit=1000").findValuesAsText("count"))
+                .hasSize(1_000)
+                .containsOnly("2");
+    }
+
+    private static Map<String, Object> dyingInto(String queue) {
+        return Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", queue);
+    }
+
+    private static void declare(String queue, Map<String, Object> arguments) throws IOException {
+        channel.queueDeclare(queue, true, false, false, arguments);
+    }
+
+    private static void publish(String queue, String... values) throws Exception {
+        for (String value : values) {
+            channel.basicPublish("", queue, null, value.getBytes(UTF_8));
+        }
+        channel.waitForConfirmsOrDie();
+    }
+
+    /** Returns when they are in the queue of dead letters. */
+    private static void reject(String queue, int count, String letters) throws Exception {
+        long before = channel.messageCount(letters);
+        for (int i = 0; i < count; i++) {
+            channel.basicReject(
+                    channel.basicGet(queue, false).getEnvelope().getDeliveryTag(), false);
+        }
+        api.await("/queues/" + letters, it -> it.path("ready").asLong() == before + count);
+    }
+
+    private static List<String> values(String path) {
+        return column(api.get(path + "/messages").path("messages"), "value");
+    }
+}

@@ -11,6 +11,8 @@ import io.mortise.spi.security.AccessControl;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.concurrent.CompletableFuture;
+
 /** What a protocol plugin is given. */
 @ProviderType
 public interface ProtocolContext extends PluginContext {
@@ -29,6 +31,11 @@ public interface ProtocolContext extends PluginContext {
      *     "capabilities": ["access-control"]}
      */
     AccessControl accessControl();
+
+    /** Where changes by administrators are recorded. */
+    default Audit audit() {
+        return _ -> CompletableFuture.completedFuture(null); // of a broker that keeps no record
+    }
 
     /**
      * Opens the listener of that name on the addresses that mortise.yaml gives it, and every

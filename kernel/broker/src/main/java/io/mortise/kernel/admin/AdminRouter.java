@@ -8,6 +8,7 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.admin.Administration;
+import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.Operation;
 
@@ -156,6 +157,11 @@ public final class AdminRouter implements Administration {
             LOG.error("The request {} {} is not audited.", request.method(), request.path(), e);
         }
         return response;
+    }
+
+    /** The audit log, for what is changed by other ways than this one. */
+    public Audit audit() {
+        return audit.log().forPlugins(scheduler::execute);
     }
 
     /** What that caller may do. */

@@ -50,7 +50,7 @@ public final class RequestAudit {
     }
 
     /** Where others record what they change. */
-    public AuditLog log() {
+    AuditLog log() {
         return log;
     }
 

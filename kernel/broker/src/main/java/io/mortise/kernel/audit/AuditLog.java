@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.Principal;
 
@@ -18,6 +19,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -64,6 +67,29 @@ public final class AuditLog {
         this.files = files;
         this.clock = clock;
         this.minuteEndNanos = clock.nanoTime() + MINUTE_NANOS;
+    }
+
+    /**
+     * This log for plugins.
+     *
+     * @param aside runs what may block
+     */
+    public Audit forPlugins(Executor aside) {
+        return change -> CompletableFuture.runAsync(() -> record(event(change)), aside);
+    }
+
+    private static Event event(Audit.Change change) {
+        ObjectNode details = JsonNodeFactory.instance.objectNode();
+        new TreeMap<>(change.details()).forEach(details::put);
+        return new Event(
+                change.principal(),
+                change.host(),
+                change.protocol(),
+                change.action(),
+                change.resource(),
+                Map.of(),
+                details.isEmpty() ? null : details,
+                change.allowed() ? 200 : 403);
     }
 
     /** What events call a principal. */

@@ -2,7 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import static io.mortise.kernel.config.ListenerConfig.ADMIN;
+
 import io.mortise.kernel.admin.AdminLogins;
+import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.config.Role;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.runtime.DiskFileLayer;
@@ -21,6 +25,7 @@ import io.mortise.spi.security.UserStore;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -28,7 +33,6 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 /** Whether there is a console, where it is, and how people get in. Any thread. */
 final class ConsoleAccess {
     private static final String TOKEN_FILE = "admin.token";
-    private static final String LISTENER = "admin";
     private static final List<String> THIS_MACHINE = List.of("127.0.0.1", "0.0.0.0", "::");
 
     private final Deque<Pages> pages = new ConcurrentLinkedDeque<>();
@@ -92,21 +96,29 @@ final class ConsoleAccess {
                 .anyMatch(it -> roles.of(it.tenant(), it.name()) == Role.ADMINISTRATOR);
     }
 
+    /** Of the listener {@code admin}, or else of any other of that protocol. */
     private @Nullable String url() {
         if (pages.isEmpty()) {
             return null;
         }
-        for (Endpoint endpoint : listeners.endpoints()) {
-            if (endpoint.listener().equals(LISTENER)) {
-                String host =
-                        THIS_MACHINE.contains(endpoint.host()) ? "localhost" : endpoint.host();
-                return (config.read().listener(LISTENER).tls() == null ? "http://" : "https://")
-                        + (host.contains(":") ? "[" + host + "]" : host)
-                        + ":"
-                        + endpoint.port()
-                        + "/";
-            }
-        }
-        return null;
+        BrokerConfig configured = config.read();
+        return listeners.endpoints().stream()
+                .filter(it -> configured.listener(it.listener()).protocol().equals(ADMIN))
+                .min(Comparator.comparing(it -> !it.listener().equals(ADMIN)))
+                .map(it -> url(it, configured.listener(it.listener())))
+                .orElse(null);
+    }
+
+    /** The machine's own name is of no use outside of a container; localhost often is. */
+    private static String url(Endpoint endpoint, ListenerConfig listener) {
+        boolean here =
+                listener.advertised() == null
+                        && listener.bind().stream().anyMatch(THIS_MACHINE::contains);
+        String host = here ? "localhost" : endpoint.host();
+        return (listener.tls() == null ? "http://" : "https://")
+                + (host.contains(":") ? "[" + host + "]" : host)
+                + ":"
+                + endpoint.port()
+                + "/";
     }
 }

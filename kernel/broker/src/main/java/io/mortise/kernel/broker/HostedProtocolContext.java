@@ -11,6 +11,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.plugin.Definitions;
+import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.ProtocolContext;
@@ -59,6 +60,11 @@ class HostedProtocolContext extends HostedContext implements ProtocolContext {
                                     Capability.ACCESS_CONTROL.text()));
         }
         return services.accessControl();
+    }
+
+    @Override
+    public final Audit audit() {
+        return services.audit();
     }
 
     @Override

@@ -5,6 +5,7 @@ package io.mortise.kernel.broker;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.spi.broker.Broker;
+import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
 
@@ -14,5 +15,6 @@ record ProtocolServices(
         Broker broker,
         Queues queues,
         AccessControl accessControl,
+        Audit audit,
         Listeners listeners,
         RunningProtocols running) {}

@@ -24,6 +24,7 @@ import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.spi.broker.Broker;
+import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
 
@@ -121,6 +122,7 @@ final class HostHarness implements AutoCloseable {
                                 absent(Broker.class),
                                 absent(Queues.class),
                                 absent(AccessControl.class),
+                                absent(Audit.class),
                                 listeners,
                                 new RunningProtocols()),
                         2));

@@ -97,7 +97,7 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                         context,
                         Math.toIntExact(
                                 config.integer("max.incremental.fetch.session.cache.slots")));
-        this.apis = Handlers.table(services, sessions, groups);
+        this.apis = Handlers.table(services, sessions, groups, context.audit());
         this.traffic = Traffic.in(context.metrics());
         context.metrics().gauge("mortise_kafka_connections", "Open connections", connections::size);
         this.listener =

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
+import io.mortise.spi.protocol.Audit;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -9,17 +10,22 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Everything below {@code /api}, for those who log in. */
 final class ApiResponder implements Responder {
     private static final String ROOT = "/api/";
+    private static final Pattern MESSAGES =
+            Pattern.compile("/api/(exchanges/.*/publish|queues/.*/get)/?");
 
     private final Routes routes;
     private final Logins logins;
+    private final Audit audit;
 
     ApiResponder(ManagementContext inside) {
         this.routes = Api.routes(inside);
         this.logins = new Logins(inside);
+        this.audit = inside.context().audit();
     }
 
     @Override
@@ -35,15 +41,39 @@ final class ApiResponder implements Responder {
         Map<String, String> query = new HashMap<>();
         uri.parameters().forEach((name, values) -> query.put(name, values.getFirst()));
         Routes.Found found = routes.find(request.method(), path.substring(ROOT.length()));
-        Object said =
-                found.handler()
-                        .answer(
-                                new Call(
-                                        caller,
-                                        found.variables(),
-                                        query,
-                                        request.headers().get("X-Reason"),
-                                        request.content()));
-        return said instanceof Answer answer ? answer : Answer.ok(said);
+        var call =
+                new Call(
+                        caller,
+                        found.variables(),
+                        query,
+                        request.headers().get("X-Reason"),
+                        request.content());
+        try {
+            Object said = found.handler().answer(call);
+            audit(caller, request.method(), path, true);
+            return said instanceof Answer answer ? answer : Answer.ok(said);
+        } catch (ApiException refused) {
+            if (refused.status() == 401 || refused.status() == 403) {
+                audit(caller, request.method(), path, false);
+            }
+            throw refused;
+        }
+    }
+
+    /** Without the body, which may hold passwords. Publishing and getting are a client's work. */
+    private void audit(Caller caller, String method, String path, boolean allowed) {
+        boolean messages = method.equals("POST") && MESSAGES.matcher(path).matches();
+        if (!method.equals("GET") && !method.equals("HEAD") && !messages) {
+            var change =
+                    new Audit.Change(
+                            caller.principal(),
+                            caller.host(),
+                            "rabbitmq",
+                            method,
+                            path,
+                            Map.of(),
+                            allowed);
+            audit.record(change).toCompletableFuture().join();
+        }
     }
 }

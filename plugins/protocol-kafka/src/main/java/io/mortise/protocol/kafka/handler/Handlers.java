@@ -6,6 +6,7 @@ package io.mortise.protocol.kafka.handler;
 import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
 import io.mortise.protocol.kafka.session.Api;
 import io.mortise.protocol.kafka.session.ApiTable;
+import io.mortise.spi.protocol.Audit;
 
 /** Every API that is served. */
 public final class Handlers {
@@ -13,7 +14,7 @@ public final class Handlers {
 
     /** The table that is advertised and dispatched by. */
     public static ApiTable table(
-            Services services, FetchSessions sessions, GroupCoordinators groups) {
+            Services services, FetchSessions sessions, GroupCoordinators groups, Audit audit) {
         ApiTable apis = new ApiTable();
         apis.add(Api.PRODUCE, new ProduceHandler(services))
                 .add(Api.FETCH, new FetchHandler(services, sessions))
@@ -21,24 +22,37 @@ public final class Handlers {
                 .add(Api.METADATA, new MetadataHandler(services))
                 .add(Api.SASL_HANDSHAKE, new SaslHandshakeHandler())
                 .add(Api.API_VERSIONS, new ApiVersionsHandler(apis))
-                .add(Api.CREATE_TOPICS, new CreateTopicsHandler(services))
-                .add(Api.DELETE_TOPICS, new DeleteTopicsHandler(services))
-                .add(Api.DELETE_RECORDS, new DeleteRecordsHandler(services))
+                .add(
+                        Api.CREATE_TOPICS,
+                        new AuditedHandler<>(audit, new CreateTopicsHandler(services)))
+                .add(
+                        Api.DELETE_TOPICS,
+                        new AuditedHandler<>(audit, new DeleteTopicsHandler(services)))
+                .add(
+                        Api.DELETE_RECORDS,
+                        new AuditedHandler<>(audit, new DeleteRecordsHandler(services)))
                 .add(Api.INIT_PRODUCER_ID, new InitProducerIdHandler(services))
                 .add(Api.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(services))
                 .add(Api.DESCRIBE_CONFIGS, new DescribeConfigsHandler(services))
-                .add(Api.ALTER_CONFIGS, new AlterConfigsHandler(services))
+                .add(
+                        Api.ALTER_CONFIGS,
+                        new AuditedHandler<>(audit, new AlterConfigsHandler(services)))
                 .add(Api.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(services))
                 .add(Api.SASL_AUTHENTICATE, new SaslAuthenticateHandler())
-                .add(Api.CREATE_PARTITIONS, new CreatePartitionsHandler(services))
-                .add(Api.INCREMENTAL_ALTER_CONFIGS, new IncrementalAlterConfigsHandler(services))
+                .add(
+                        Api.CREATE_PARTITIONS,
+                        new AuditedHandler<>(audit, new CreatePartitionsHandler(services)))
+                .add(
+                        Api.INCREMENTAL_ALTER_CONFIGS,
+                        new AuditedHandler<>(audit, new IncrementalAlterConfigsHandler(services)))
                 .add(Api.DESCRIBE_CLUSTER, new DescribeClusterHandler(services))
                 .add(Api.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(services));
-        addGroups(apis, services, groups);
+        addGroups(apis, services, groups, audit);
         return apis;
     }
 
-    private static void addGroups(ApiTable apis, Services services, GroupCoordinators groups) {
+    private static void addGroups(
+            ApiTable apis, Services services, GroupCoordinators groups, Audit audit) {
         apis.add(Api.OFFSET_COMMIT, new OffsetCommitHandler(services, groups))
                 .add(Api.OFFSET_FETCH, new OffsetFetchHandler(services, groups))
                 .add(Api.FIND_COORDINATOR, new FindCoordinatorHandler(services, groups))
@@ -48,8 +62,12 @@ public final class Handlers {
                 .add(Api.SYNC_GROUP, new SyncGroupHandler(groups))
                 .add(Api.DESCRIBE_GROUPS, new DescribeGroupsHandler(groups))
                 .add(Api.LIST_GROUPS, new ListGroupsHandler(groups))
-                .add(Api.DELETE_GROUPS, new DeleteGroupsHandler(groups))
-                .add(Api.OFFSET_DELETE, new OffsetDeleteHandler(services, groups))
+                .add(
+                        Api.DELETE_GROUPS,
+                        new AuditedHandler<>(audit, new DeleteGroupsHandler(groups)))
+                .add(
+                        Api.OFFSET_DELETE,
+                        new AuditedHandler<>(audit, new OffsetDeleteHandler(services, groups)))
                 .add(Api.CONSUMER_GROUP_HEARTBEAT, new ConsumerGroupHeartbeatHandler(groups))
                 .add(Api.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeHandler(groups));
     }

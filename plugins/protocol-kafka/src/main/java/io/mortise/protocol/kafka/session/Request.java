@@ -10,6 +10,9 @@ import io.netty.buffer.ByteBuf;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
 /**
  * One request being answered. Its message may hold views of the frame, which lives until the answer
  * or {@link #releaseFrame}. Answers of one connection leave in the order of its requests, whatever
@@ -24,6 +27,7 @@ public final class Request<Q extends ApiMessage> {
     private @Nullable ByteBuf frame;
     private @Nullable Runnable cancellation;
     private @Nullable ResponseFrame response;
+    private @Nullable Function<ApiMessage, CompletionStage<Void>> beforeAnswer;
     private boolean answered;
 
     Request(KafkaConnection connection, Api api, RequestHeader header, Q message, ByteBuf frame) {
@@ -57,6 +61,23 @@ public final class Request<Q extends ApiMessage> {
 
     /** Answers, from any thread, once. Takes record slices within. */
     public void respond(ApiMessage body) {
+        Function<ApiMessage, CompletionStage<Void>> first = beforeAnswer;
+        if (first == null) {
+            send(body);
+        } else {
+            first.apply(body).thenRun(() -> send(body));
+        }
+    }
+
+    /**
+     * Has the answer wait for something that is done with it. Event loop, before the request is
+     * handled.
+     */
+    public void beforeAnswer(Function<ApiMessage, CompletionStage<Void>> action) {
+        beforeAnswer = action;
+    }
+
+    private void send(ApiMessage body) {
         if (connection.inEventLoop()) {
             encode(body);
         } else {

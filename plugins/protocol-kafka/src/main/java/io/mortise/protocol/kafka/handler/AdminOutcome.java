@@ -1,0 +1,166 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.handler;
+
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterConfigsResponseData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What an administrative request did to one resource, read off the request and its answer.
+ *
+ * @param resource such as {@code topic orders}
+ */
+record AdminOutcome(String resource, Errors error, Map<String, String> details) {
+    private static final String TOPIC = "topic ";
+    private static final String GROUP = "group ";
+
+    private AdminOutcome(String resource, short error, Map<String, String> details) {
+        this(resource, Errors.forCode(error), details);
+    }
+
+    /** Empty for a request that only validates. */
+    static List<AdminOutcome> of(ApiMessage asked, ApiMessage answer) {
+        return switch (answer) {
+            case CreateTopicsResponseData it -> created((CreateTopicsRequestData) asked, it);
+            case CreatePartitionsResponseData it -> grown((CreatePartitionsRequestData) asked, it);
+            case AlterConfigsResponseData it -> replaced((AlterConfigsRequestData) asked, it);
+            case IncrementalAlterConfigsResponseData it ->
+                    altered((IncrementalAlterConfigsRequestData) asked, it);
+            case DeleteTopicsResponseData it ->
+                    it.responses().stream()
+                            .map(
+                                    one ->
+                                            new AdminOutcome(
+                                                    TOPIC
+                                                            + (one.name() == null
+                                                                    ? one.topicId()
+                                                                    : one.name()),
+                                                    one.errorCode(),
+                                                    Map.of()))
+                            .toList();
+            case DeleteRecordsResponseData it -> trimmed(it);
+            case DeleteGroupsResponseData it ->
+                    it.results().stream()
+                            .map(
+                                    one ->
+                                            new AdminOutcome(
+                                                    GROUP + one.groupId(),
+                                                    one.errorCode(),
+                                                    Map.of()))
+                            .toList();
+            case OffsetDeleteResponseData it -> forgotten((OffsetDeleteRequestData) asked, it);
+            default -> throw new IllegalArgumentException("no change: " + answer.getClass());
+        };
+    }
+
+    private static List<AdminOutcome> created(
+            CreateTopicsRequestData asked, CreateTopicsResponseData answer) {
+        return asked.validateOnly()
+                ? List.of()
+                : answer.topics().stream()
+                        .map(it -> new AdminOutcome(TOPIC + it.name(), it.errorCode(), Map.of()))
+                        .toList();
+    }
+
+    private static List<AdminOutcome> grown(
+            CreatePartitionsRequestData asked, CreatePartitionsResponseData answer) {
+        Map<String, Map<String, String>> counts = new HashMap<>();
+        asked.topics().forEach(it -> counts.put(it.name(), Map.of("partitions", "" + it.count())));
+        return asked.validateOnly()
+                ? List.of()
+                : answer.results().stream()
+                        .map(it -> topic(it.name(), it.errorCode(), counts))
+                        .toList();
+    }
+
+    private static List<AdminOutcome> replaced(
+            AlterConfigsRequestData asked, AlterConfigsResponseData answer) {
+        Map<String, Map<String, String>> configs = new HashMap<>();
+        for (var resource : asked.resources()) {
+            var own = configs.computeIfAbsent(resource.resourceName(), _ -> new HashMap<>());
+            resource.configs().forEach(it -> own.put(it.name(), String.valueOf(it.value())));
+        }
+        return asked.validateOnly()
+                ? List.of()
+                : answer.responses().stream()
+                        .map(it -> topic(it.resourceName(), it.errorCode(), configs))
+                        .toList();
+    }
+
+    private static List<AdminOutcome> altered(
+            IncrementalAlterConfigsRequestData asked, IncrementalAlterConfigsResponseData answer) {
+        Map<String, Map<String, String>> configs = new HashMap<>();
+        for (var resource : asked.resources()) {
+            var own = configs.computeIfAbsent(resource.resourceName(), _ -> new HashMap<>());
+            resource.configs().forEach(it -> own.put(it.name(), String.valueOf(it.value())));
+        }
+        return asked.validateOnly()
+                ? List.of()
+                : answer.responses().stream()
+                        .map(it -> topic(it.resourceName(), it.errorCode(), configs))
+                        .toList();
+    }
+
+    /** What was refused is left out: it may be a broker's setting with a password. */
+    private static AdminOutcome topic(
+            String name, short error, Map<String, Map<String, String>> details) {
+        return new AdminOutcome(
+                TOPIC + name, error, error == 0 ? details.getOrDefault(name, Map.of()) : Map.of());
+    }
+
+    /** Kafka Streams does this to its repartition topics all day; that is no administration. */
+    private static List<AdminOutcome> trimmed(DeleteRecordsResponseData answer) {
+        List<AdminOutcome> outcomes = new ArrayList<>();
+        for (var topic : answer.topics()) {
+            Map<String, String> starts = new HashMap<>();
+            short error = 0;
+            for (var it : topic.partitions()) {
+                if (it.errorCode() == 0) {
+                    starts.put("partition " + it.partitionIndex(), "before " + it.lowWatermark());
+                } else {
+                    error = it.errorCode();
+                }
+            }
+            if (!topic.name().endsWith("-repartition")) {
+                outcomes.add(
+                        new AdminOutcome(
+                                TOPIC + topic.name(), starts.isEmpty() ? error : 0, starts));
+            }
+        }
+        return outcomes;
+    }
+
+    private static List<AdminOutcome> forgotten(
+            OffsetDeleteRequestData asked, OffsetDeleteResponseData answer) {
+        Map<String, String> partitions = new HashMap<>();
+        for (var topic : answer.topics()) {
+            topic.partitions().stream()
+                    .filter(it -> it.errorCode() == 0)
+                    .forEach(
+                            it ->
+                                    partitions.merge(
+                                            topic.name(),
+                                            "" + it.partitionIndex(),
+                                            (a, b) -> a + "," + b));
+        }
+        return List.of(new AdminOutcome(GROUP + asked.groupId(), answer.errorCode(), partitions));
+    }
+}

@@ -1,0 +1,52 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.handler;
+
+import io.mortise.protocol.kafka.session.Identity;
+import io.mortise.protocol.kafka.session.Request;
+import io.mortise.protocol.kafka.session.RequestHandler;
+import io.mortise.spi.protocol.Audit;
+
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Answers an administrative request once what it changed, or may not change, is audited. */
+record AuditedHandler<Q extends ApiMessage>(Audit audit, RequestHandler<Q> handler)
+        implements RequestHandler<Q> {
+    private static final Set<Errors> DENIED =
+            Set.of(
+                    Errors.TOPIC_AUTHORIZATION_FAILED,
+                    Errors.GROUP_AUTHORIZATION_FAILED,
+                    Errors.CLUSTER_AUTHORIZATION_FAILED);
+
+    @Override
+    public void handle(Request<Q> request) {
+        Identity who = request.connection().identity();
+        request.beforeAnswer(answer -> record(who, request.message(), answer));
+        handler.handle(request);
+    }
+
+    private CompletionStage<Void> record(Identity who, ApiMessage asked, ApiMessage answer) {
+        String action = ApiKeys.forId(asked.apiKey()).name;
+        return CompletableFuture.allOf(
+                AdminOutcome.of(asked, answer).stream()
+                        .filter(it -> it.error() == Errors.NONE || DENIED.contains(it.error()))
+                        .map(
+                                it ->
+                                        new Audit.Change(
+                                                who.principal(),
+                                                who.host(),
+                                                "kafka",
+                                                action,
+                                                it.resource(),
+                                                it.details(),
+                                                it.error() == Errors.NONE))
+                        .map(change -> audit.record(change).toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+}

@@ -80,7 +80,7 @@ class AuditTest {
         String session = it.user("sue", "operator");
         it.call(401, "", "POST /login", "{'user': 'typed-secret', 'password': 'wrong-secret'}");
         it.call(400, it.owner(), "PUT /users/sue", "{'pasword': 'misspelt-secret'}");
-        it.call(403, session, "PUT /users/sue", "{'pasword': 'refused-secret'}");
+        it.call(403, session, "POST /backups", "{'pasword': 'refused-secret'}");
         it.call(200, session, "POST /messages", "{'topic': 'rows/a', 'value': 'payload-secret'}");
         it.call(
                 200,

@@ -450,7 +450,9 @@ final class BrokerLifecycle implements AutoCloseable {
         var access =
                 new BrokerAccessControl(
                         new MetadataUsers(metadata), new AccessRules(metadata), opened(security));
-        var offered = new ProtocolServices(environment, node, queues, access, admin.audit(), listeners, protocols);
+        var offered =
+                new ProtocolServices(
+                        environment, node, queues, access, admin.audit(), listeners, protocols);
         plugins.register(ProtocolActivator.protocols(offered, loops));
         plugins.register(ProtocolActivator.admins(offered, admin, console()));
         Set<PluginKind> serving =

@@ -252,7 +252,8 @@ final class AdminRouterTest {
         assertThat(made.toString())
                 .isEqualTo("{\"name\":\"ann\",\"secret\":\"made\",\"first\":false}");
         refused(400, "PUT", "/users/ann", "{'generate':true,'password':'p'}", "no two of them");
-        assertThat(call(200, "GET", "/users", "").path("users").toString()).isEqualTo("[{\"name\":\"ann\",\"role\":null}]");
+        assertThat(call(200, "GET", "/users", "").path("users").toString())
+                .isEqualTo("[{\"name\":\"ann\",\"role\":null}]");
         refused(400, "PUT", "/users/ann", "{}", "'password' or a 'credential'");
         JsonNode rule =
                 call(

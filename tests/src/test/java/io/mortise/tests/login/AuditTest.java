@@ -76,6 +76,17 @@ class AuditTest {
     }
 
     @Test
+    void aChangeThatCallsItselfAPreviewIsRecorded() throws Exception {
+        String mallory = it.user("mallory", "operator");
+        it.call(200, mallory, "POST /topics", "{'name': 'ledger'}");
+        it.call(200, mallory, "DELETE /topics/ledger", "{'preview': true}");
+        assertThat(events("mallory"))
+                .last()
+                .asString()
+                .startsWith("http DELETE /api/v1/topics/ledger 200");
+    }
+
+    @Test
     void noSecretIsKept() throws Exception {
         String session = it.user("sue", "operator");
         it.call(401, "", "POST /login", "{'user': 'typed-secret', 'password': 'wrong-secret'}");

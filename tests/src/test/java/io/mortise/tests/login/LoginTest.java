@@ -108,6 +108,19 @@ class LoginTest {
     }
 
     @Test
+    void namesAndPasswordsMayHaveAnyCharacter() throws Exception {
+        String password = " é§ß密:%Ys+&;$#= ";
+        it.call(
+                200,
+                it.owner(),
+                "PUT /users/j%C3%BCrgen%20m%2Fx",
+                "{'password': '" + password + "', 'role': 'reader'}");
+        JsonNode me = it.call(200, it.logIn("jürgen m/x", password), "GET /me");
+        assertThat(me.path("user").asText()).isEqualTo("jürgen m/x");
+        assertThat(me.path("role").asText()).isEqualTo("reader");
+    }
+
+    @Test
     void aSessionEndsByLogoutByAnotherPasswordAndWithItsUser() throws Exception {
         String first = it.user("eve", "reader");
         String second = it.logIn("eve", "eve-secret");

@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Puts administrative requests into the audit log, and answers {@code /audit}. Blocks. */
 public final class RequestAudit {
     private static final String MESSAGES = "/api/v1/messages";
     private static final String PLUGINS = "/api/v1/plugins";
-    private static final Set<String> CHANGE_NOTHING =
+    private static final Pattern RESET = Pattern.compile("/api/v1/groups/[^/]+/reset");
+    private static final Set<String> CHECKS =
             Set.of("/api/v1/connectors/validate", PLUGINS + "/verify");
     private static final Set<String> SECRETS = Set.of("password", "credential", "token");
     private static final Set<String> SHOWN_OF_QUERY =
@@ -63,15 +65,10 @@ public final class RequestAudit {
     void record(Caller caller, Request request, Response response) {
         int status = response.status();
         boolean done = status < 400;
-        if (request.method().equals("GET")
-                || CHANGE_NOTHING.contains(request.path())
-                || !(done || status == 401 || status == 403 || status >= 500)) {
+        if (changesNothing(request) || !(done || status == 401 || status == 403 || status >= 500)) {
             return;
         }
         JsonNode details = details(request, response, done);
-        if (details != null && details.path("preview").asBoolean()) {
-            return;
-        }
         Map<String, String> query = new HashMap<>(request.query());
         query.keySet().retainAll(SHOWN_OF_QUERY);
         var event =
@@ -89,6 +86,16 @@ public final class RequestAudit {
         } else {
             log.record(event);
         }
+    }
+
+    /** Only a reset heeds {@code preview}: other routes may pass over their body, and go ahead. */
+    private static boolean changesNothing(Request request) {
+        if (!request.method().equals("POST")) {
+            return request.method().equals("GET");
+        }
+        ObjectNode reset = RESET.matcher(request.path()).matches() ? object(request.body()) : null;
+        return CHECKS.contains(request.path())
+                || (reset != null && reset.path("preview").booleanValue());
     }
 
     /** A body that was refused may have a secret under any name: only its {@code name} is kept. */

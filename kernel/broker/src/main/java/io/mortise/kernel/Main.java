@@ -45,7 +45,11 @@ public final class Main {
     /** Runs until it is told to end. */
     public static void main(String[] arguments) {
         System.setProperty("java.util.logging.manager", PatientLogging.class.getName());
-        int code = run(arguments);
+        Thread.setDefaultUncaughtExceptionHandler(
+                (thread, thrown) ->
+                        LoggerFactory.getLogger(Main.class).error("A thread has failed", thrown));
+        String fault = LogFormat.fault();
+        int code = fault == null ? run(arguments) : failed(2, fault);
         if (code != 0) {
             System.exit(code);
         }
@@ -226,7 +230,11 @@ public final class Main {
     }
 
     private static int failed(int code, String message) {
-        System.err.println("mortise: " + message);
+        if (LogFormat.isJson()) {
+            LoggerFactory.getLogger(Main.class).error("{}", message);
+        } else {
+            System.err.println("mortise: " + message);
+        }
         return code;
     }
 }

@@ -1,0 +1,74 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.logging.Formatter;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+
+/**
+ * One JSON object a line: {@code time}, {@code level}, {@code logger}, {@code thread}, {@code
+ * message} and, where something was thrown, {@code stack}. All of it is ASCII, so it is JSON
+ * whatever the encoding of the handler. Any thread.
+ */
+public final class JsonLogFormatter extends Formatter {
+    private static final JsonFactory JSON =
+            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+
+    @Override
+    public String format(LogRecord event) {
+        var line = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(line)) {
+            json.writeStartObject();
+            json.writeStringField("time", TIME.format(event.getInstant()));
+            json.writeStringField("level", level(event.getLevel()));
+            json.writeStringField("logger", event.getLoggerName());
+            json.writeStringField("thread", thread(event));
+            json.writeStringField("message", formatMessage(event));
+            if (event.getThrown() != null) {
+                var stack = new StringWriter();
+                event.getThrown().printStackTrace(new PrintWriter(stack));
+                json.writeStringField("stack", stack.toString().stripTrailing());
+            }
+            json.writeEndObject();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return line + "\n";
+    }
+
+    /** By the names that collectors of logs know. */
+    private static String level(Level level) {
+        int value = level.intValue();
+        if (value >= Level.SEVERE.intValue()) {
+            return "ERROR";
+        } else if (value >= Level.WARNING.intValue()) {
+            return "WARN";
+        } else if (value >= Level.CONFIG.intValue()) {
+            return "INFO";
+        }
+        return value >= Level.FINE.intValue() ? "DEBUG" : "TRACE";
+    }
+
+    /** An event knows only its thread's number; nearly all handlers format on that thread. */
+    private static String thread(LogRecord event) {
+        Thread current = Thread.currentThread();
+        return current.threadId() == event.getLongThreadID() && !current.getName().isEmpty()
+                ? current.getName()
+                : Long.toString(event.getLongThreadID());
+    }
+}

@@ -36,6 +36,7 @@
         <module>plugins/storage-rocksdb</module>
         <module>plugins/auth-builtin</module>
         <module>plugins/auth-jwt</module>
+        <module>plugins/tracing-otlp</module>
         <module>plugins/formats</module>
         <module>plugins/connector-testing</module>
         <module>plugins/connector-jdbc</module>
@@ -87,6 +88,7 @@
         <snappy.version>1.1.10.7</snappy.version>
         <rocksdb.version>11.8.1</rocksdb.version>
         <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+        <opentelemetry.version>1.68.0</opentelemetry.version>
         <avro.version>1.12.1</avro.version>
         <protobuf.version>4.33.2</protobuf.version>
         <json-schema-validator.version>2.0.8</json-schema-validator.version>
@@ -112,6 +114,7 @@
         <!-- Tests and benchmarks. -->
         <junit.version>6.1.3</junit.version>
         <assertj.version>3.27.7</assertj.version>
+        <opentelemetry-proto.version>1.9.0-alpha</opentelemetry-proto.version>
         <duckdb.version>1.5.6.0</duckdb.version>
         <kafka-clients-old.version>3.9.2</kafka-clients-old.version>
         <paho.version>1.2.5</paho.version>
@@ -340,6 +343,11 @@
             <dependency>
                 <groupId>io.mortise</groupId>
                 <artifactId>mortise-auth-jwt</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-tracing-otlp</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
             <dependency>
@@ -681,6 +689,31 @@
                 <groupId>org.rocksdb</groupId>
                 <artifactId>rocksdbjni</artifactId>
                 <version>${rocksdb.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.opentelemetry</groupId>
+                <artifactId>opentelemetry-sdk</artifactId>
+                <version>${opentelemetry.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.opentelemetry</groupId>
+                <artifactId>opentelemetry-exporter-common</artifactId>
+                <version>${opentelemetry.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.opentelemetry</groupId>
+                <artifactId>opentelemetry-exporter-otlp</artifactId>
+                <version>${opentelemetry.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.opentelemetry</groupId>
+                <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
+                <version>${opentelemetry.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.opentelemetry.proto</groupId>
+                <artifactId>opentelemetry-proto</artifactId>
+                <version>${opentelemetry-proto.version}</version>
             </dependency>
             <dependency>
                 <groupId>com.nimbusds</groupId>

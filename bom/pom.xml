@@ -144,6 +144,11 @@
             </dependency>
             <dependency>
                 <groupId>io.mortise</groupId>
+                <artifactId>mortise-tracing-otlp</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
                 <artifactId>mortise-connector-jdbc</artifactId>
                 <version>${mortise.version}</version>
             </dependency>

@@ -107,7 +107,7 @@ Implementation-Version: ${project.version}
 -noimportjava: true
 -noextraheaders: true
 # Of SPI packages that are 0.x, a minor step may break: a plugin takes the minor version it was built with.
-Import-Package: io.mortise.spi.(admin|broker|connector|protocol|queue);version="${range;[==,=+);${@}}", \
+Import-Package: io.mortise.spi.(admin|broker|connector|protocol|queue|trace);version="${range;[==,=+);${@}}", \
   io.mortise.spi.*, \
   io.netty.*;version="[4.2,4.3)", \
   org.slf4j.*;version="[1.7,3)", \

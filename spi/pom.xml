@@ -21,7 +21,7 @@
         <!-- What the SPI is compared with; renewed by .ci/baseline. -->
         <spi.baseline>0.3.0</spi.baseline>
         <spi.baseline.stable>0.4.0-stable</spi.baseline.stable>
-        <spi.unstable>io.mortise.spi.(admin|broker|connector|protocol|queue)</spi.unstable>
+        <spi.unstable>io.mortise.spi.(admin|broker|connector|protocol|queue|trace)</spi.unstable>
     </properties>
 
     <dependencies>

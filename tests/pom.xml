@@ -107,6 +107,11 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-tracing-otlp</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-connector-jdbc</artifactId>
             <scope>test</scope>
         </dependency>
@@ -191,6 +196,12 @@
         <dependency>
             <groupId>com.hivemq</groupId>
             <artifactId>hivemq-mqtt-client-shaded</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <!-- What a collector decodes. -->
+            <groupId>io.opentelemetry.proto</groupId>
+            <artifactId>opentelemetry-proto</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -34,6 +34,7 @@
                 <include>io.mortise:mortise-protocol-*</include>
                 <include>io.mortise:mortise-storage-*</include>
                 <include>io.mortise:mortise-auth-*</include>
+                <include>io.mortise:mortise-tracing-*</include>
                 <include>io.mortise:mortise-connector-jdbc</include>
                 <include>io.mortise:mortise-admin-*</include>
             </includes>

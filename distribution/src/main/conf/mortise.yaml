@@ -112,3 +112,5 @@ plugins:
 #  auth-jwt:                         # JSON Web Tokens as passwords; runs only where this is here
 #    keys: https://id.example/jwks   # or file:/etc/mortise/issuer.pem; or instead of it `secret`
 #    audience: mortise
+#  tracing-otlp:                     # spans for OpenTelemetry; runs only where this is here: docs/administration/tracing.md
+#    endpoint: http://collector:4318

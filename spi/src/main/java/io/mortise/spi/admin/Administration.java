@@ -92,6 +92,8 @@ public interface Administration {
      * @param query decoded
      * @param contentType of the body, or null
      * @param body JSON, or the bytes of a bundle; empty if none
+     * @param traceContext its headers {@code traceparent}, {@code tracestate} and {@code baggage},
+     *     as far as it has them
      */
     @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
     record Request(
@@ -99,9 +101,21 @@ public interface Administration {
             String path,
             Map<String, String> query,
             @Nullable String contentType,
-            byte[] body) {
+            byte[] body,
+            Map<String, String> traceContext) {
         public Request {
             query = Map.copyOf(query);
+            traceContext = Map.copyOf(traceContext);
+        }
+
+        /** One that is part of no trace. */
+        public Request(
+                String method,
+                String path,
+                Map<String, String> query,
+                @Nullable String contentType,
+                byte[] body) {
+            this(method, path, query, contentType, body, Map.of());
         }
     }
 

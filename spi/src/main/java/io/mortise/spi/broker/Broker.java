@@ -25,6 +25,11 @@ public interface Broker {
 
     Security security();
 
+    /** Where protocols tell of their messages, for distributed traces. Always the same. */
+    default Tracing tracing() {
+        return Tracing.NONE;
+    }
+
     /** 22 characters of base64url, as Kafka's cluster ids. */
     String clusterId();
 

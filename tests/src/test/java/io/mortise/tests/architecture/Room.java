@@ -60,6 +60,7 @@ record Room(String folder, String root, List<String> mayUse) {
                 plugin("storage-rocksdb", "storage.rocksdb", "org.rocksdb."),
                 plugin("auth-builtin", "auth.builtin", JACKSON, "org.yaml.snakeyaml."),
                 plugin("auth-jwt", "auth.jwt", "com.nimbusds."),
+                plugin("tracing-otlp", "tracing.otlp", "io.opentelemetry."),
                 plugin(
                         "formats",
                         "formats",

@@ -82,6 +82,11 @@ public final class AdminCall {
         return principal;
     }
 
+    /** See {@link Request#traceContext}. */
+    Map<String, String> traceContext() {
+        return request.traceContext();
+    }
+
     CallerRights rights() {
         return rights;
     }

@@ -14,6 +14,7 @@ import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
 import io.mortise.spi.security.Operation;
@@ -39,8 +40,10 @@ final class MessagePublishing {
 
     private final Topics topics;
     private final DirectPublisher publisher;
+    private final PublishSpans spans;
 
-    MessagePublishing(Topics topics, DirectPublisher publisher) {
+    MessagePublishing(Topics topics, DirectPublisher publisher, Tracing tracing) {
+        this.spans = new PublishSpans(tracing);
         this.topics = topics;
         this.publisher = publisher;
     }
@@ -104,6 +107,16 @@ final class MessagePublishing {
 
     private CompletionStage<Published> publish(AdminCall call, Draft draft) {
         Address address = draft.address();
+        return spans.around(
+                call,
+                address == null ? Address.of(draft.topic) : address,
+                draft.value,
+                draft.headers,
+                headers -> publish(call, draft, address, headers));
+    }
+
+    private CompletionStage<Published> publish(
+            AdminCall call, Draft draft, @Nullable Address address, List<Header> headers) {
         byte[] value = draft.value;
         if (address != null && value != null) {
             return publisher.publish(
@@ -112,7 +125,7 @@ final class MessagePublishing {
                     new Message(
                             address,
                             Unpooled.wrappedBuffer(value),
-                            draft.headers,
+                            headers,
                             draft.qos,
                             draft.retain,
                             draft.expirySeconds));
@@ -133,7 +146,7 @@ final class MessagePublishing {
                 draft.partition,
                 draft.key,
                 value == null ? null : Unpooled.wrappedBuffer(value),
-                draft.headers);
+                headers);
     }
 
     private Topic topic(AdminCall call, String name) {

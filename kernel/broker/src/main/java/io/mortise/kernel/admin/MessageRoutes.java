@@ -14,6 +14,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.record.Header;
 
 import java.time.DateTimeException;
@@ -49,14 +50,15 @@ public final class MessageRoutes {
             AdminRouter router,
             BrokerTopics topics,
             MessageBrowser browser,
-            DirectPublisher publisher) {
+            DirectPublisher publisher,
+            Tracing tracing) {
         var routes = new MessageRoutes(topics, browser);
         router.route("GET", "/messages", Right.JUDGED_BY_HANDLER, routes::read);
         router.route(
                 "POST",
                 "/messages",
                 Right.JUDGED_BY_HANDLER,
-                new MessagePublishing(topics, publisher)::publish);
+                new MessagePublishing(topics, publisher, tracing)::publish);
     }
 
     private Object read(AdminCall call) {

@@ -430,13 +430,14 @@ final class BrokerLifecycle implements AutoCloseable {
                         sessions.messages(),
                         opened(security),
                         listeners,
-                        new LogDirectories(logs.logs(), disks));
+                        new LogDirectories(logs.logs(), disks),
+                        TracerActivator.open(environment, plugins));
         broker = node;
         var requests = new PluginRequests(plugins);
         AdminRouter admin = openAdministration(node, served, connectors, requests);
         administration = admin;
         MessageBrowser browser = opened(new MessageBrowser(services), MessageBrowser::close);
-        MessageRoutes.add(admin, served, browser, sessions.publisher());
+        MessageRoutes.add(admin, served, browser, sessions.publisher(), node.tracing());
         var protocols = new RunningProtocols();
         TopicRoutes.add(admin, served, protocols);
         ClientRoutes.add(admin, listeners, sessions.directory());

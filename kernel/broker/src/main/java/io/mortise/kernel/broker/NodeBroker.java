@@ -8,6 +8,7 @@ import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.security.Security;
 
 import java.util.List;
@@ -24,6 +25,7 @@ final class NodeBroker implements Broker {
     private final Security security;
     private final Listeners listeners;
     private final LogDirectories directories;
+    private final Tracing tracing;
 
     /** With the list of endpoints that it was made from; replaced when they change. */
     private volatile List<Node> nodes;
@@ -37,7 +39,8 @@ final class NodeBroker implements Broker {
             Messages messages,
             Security security,
             Listeners listeners,
-            LogDirectories directories) {
+            LogDirectories directories,
+            Tracing tracing) {
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.producerIds = new ProducerIds(metadata);
@@ -47,6 +50,7 @@ final class NodeBroker implements Broker {
         this.security = security;
         this.listeners = listeners;
         this.directories = directories;
+        this.tracing = tracing;
         this.nodes = List.of(new Node(nodeId, List.of()));
         producerIds.putBy();
     }
@@ -69,6 +73,11 @@ final class NodeBroker implements Broker {
     @Override
     public Security security() {
         return security;
+    }
+
+    @Override
+    public Tracing tracing() {
+        return tracing;
     }
 
     @Override

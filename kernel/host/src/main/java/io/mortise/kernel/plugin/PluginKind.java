@@ -8,6 +8,7 @@ import java.util.Locale;
 public enum PluginKind {
     STORAGE,
     AUTH,
+    TRACING,
     CONNECTOR,
     PROTOCOL,
     ADMIN;

@@ -163,7 +163,18 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
                 uri.rawPath(),
                 query,
                 request.headers().get(HttpHeaderNames.CONTENT_TYPE),
-                ByteBufUtil.getBytes(request.content()));
+                ByteBufUtil.getBytes(request.content()),
+                traceContext(request));
+    }
+
+    private static Map<String, String> traceContext(HttpRequest request) {
+        Map<String, String> context = new HashMap<>();
+        for (String name : List.of("traceparent", "tracestate", "baggage")) {
+            if (request.headers().contains(name)) {
+                context.put(name, String.join(",", request.headers().getAll(name)));
+            }
+        }
+        return context;
     }
 
     /** Reads on when the response is written: who reads no answers is asked for no more. */

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldValue;
+import io.mortise.protocol.amqp.codec.LongString;
 import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.codec.ShortStrings;
 import io.mortise.spi.broker.Address;
@@ -23,12 +24,16 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What a client publishes, as messages of the broker. The properties are kept as they came, for
  * readers of this protocol; what others can read is written for them too.
  */
 public final class InboundMapping {
+    /** Text by W3C's rules, which some clients send as byte arrays. */
+    private static final Set<String> TRACE_CONTEXT = Set.of("traceparent", "tracestate", "baggage");
+
     private InboundMapping() {}
 
     /**
@@ -75,7 +80,7 @@ public final class InboundMapping {
         properties
                 .headers()
                 .values()
-                .forEach((name, value) -> add(headers, HeaderName.toLog(name), text(value)));
+                .forEach((name, value) -> add(headers, HeaderName.toLog(name), text(name, value)));
         return headers;
     }
 
@@ -94,7 +99,7 @@ public final class InboundMapping {
     }
 
     /** What a protocol that knows text only can show; null for what has no text. */
-    private static @Nullable String text(FieldValue value) {
+    private static @Nullable String text(String name, FieldValue value) {
         return switch (value.value()) {
             case String text -> text;
             case Boolean flag -> flag.toString();
@@ -102,6 +107,7 @@ public final class InboundMapping {
             case Double number -> number.toString();
             case BigDecimal number -> number.toPlainString();
             case Instant time -> time.toString();
+            case LongString binary when TRACE_CONTEXT.contains(name) -> binary.text();
             case null, default -> null;
         };
     }

@@ -197,12 +197,14 @@ final class ConnectionHandler {
 
     private Publisher publisher(ClientConnection connection, Principal principal) {
         try {
-            return broker.messages()
-                    .publisher(
-                            principal,
-                            connection.host(),
-                            connection.loop().executor(),
-                            connection.gate()::publishable);
+            Publisher publisher =
+                    broker.messages()
+                            .publisher(
+                                    principal,
+                                    connection.host(),
+                                    connection.loop().executor(),
+                                    connection.gate()::publishable);
+            return new TracedPublisher(publisher, broker.tracing(), connection);
         } catch (RefusedException notReady) {
             throw Refusals.error(notReady.refusal());
         }

@@ -22,7 +22,9 @@ import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.protocol.amqp.session.ConsumerFlow;
 import io.mortise.protocol.amqp.session.ConsumerTerms;
 import io.mortise.protocol.amqp.traffic.Flow.Step;
+import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Messages;
+import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.runtime.Clock;
 
@@ -33,19 +35,17 @@ final class ConsumeHandler {
     private final VirtualHosts hosts;
     private final Access access;
     private final Messages messages;
+    private final Tracing tracing;
     private final Clock clock;
     private final RandomGenerator random;
     private final OutboundMapping mapping = new OutboundMapping();
 
     ConsumeHandler(
-            VirtualHosts hosts,
-            Access access,
-            Messages messages,
-            Clock clock,
-            RandomGenerator random) {
+            VirtualHosts hosts, Access access, Broker broker, Clock clock, RandomGenerator random) {
         this.hosts = hosts;
         this.access = access;
-        this.messages = messages;
+        this.messages = broker.messages();
+        this.tracing = broker.tracing();
         this.clock = clock;
         this.random = random;
     }
@@ -127,10 +127,10 @@ final class ConsumeHandler {
         ConsumerSpec spec =
                 new ConsumerSpec(client.loop().executor(), prefetch, priority, !method.noAck());
         if (stream != null) {
-            stream.begin(messages, channel, consumer, queue, spec, mapping);
+            stream.begin(messages, channel, consumer, queue, spec, mapping, tracing);
         } else {
             Deliveries deliveries =
-                    new Deliveries(channel, consumer, queue, timeoutMillis, mapping);
+                    new Deliveries(channel, consumer, queue, timeoutMillis, mapping, tracing);
             consumer.attach(queue.queue().consume(spec, deliveries), deliveries);
         }
         channel.add(consumer);
@@ -210,7 +210,7 @@ final class ConsumeHandler {
                 new ChannelConsumer(
                         "", queue.name(), ConsumerTerms.taking(settles), flow, () -> {});
         ConsumerSpec spec = new ConsumerSpec(channel.connection().loop().executor(), 0, 0, settles);
-        GetDelivery gets = new GetDelivery(channel, taker, queue, mapping);
+        GetDelivery gets = new GetDelivery(channel, taker, queue, mapping, tracing);
         taker.attach(queue.queue().consume(spec, gets), gets);
         channel.addTaker(taker);
         return gets;

@@ -14,6 +14,7 @@ import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
 
@@ -27,6 +28,7 @@ class Deliveries implements QueueListener {
     private final boolean tellsReturns;
     private final long ownTimeoutMillis;
     private final OutboundMapping mapping;
+    private final Tracing tracing;
 
     /**
      * @param ownTimeoutMillis to acknowledge within, whatever the queue says; -1: as it says
@@ -37,13 +39,15 @@ class Deliveries implements QueueListener {
             ChannelConsumer consumer,
             DeclaredQueue queue,
             long ownTimeoutMillis,
-            OutboundMapping mapping) {
+            OutboundMapping mapping,
+            Tracing tracing) {
         this.channel = channel;
         this.consumer = consumer;
         this.queue = queue;
         this.tellsReturns = queue.isQuorum(); // how often a message came back
         this.ownTimeoutMillis = ownTimeoutMillis;
         this.mapping = mapping;
+        this.tracing = tracing;
     }
 
     ClientChannel channel() {
@@ -88,6 +92,9 @@ class Deliveries implements QueueListener {
                         message.payload());
         channel.connection().loop().countDelivery();
         consumer.flow().deliver(redelivered);
+        if (tracing.active()) {
+            tracing.delivered(channel.connection().peer(), message, queue.name(), redelivered);
+        }
     }
 
     /** What comes before the message. */

@@ -11,6 +11,7 @@ import io.mortise.protocol.amqp.mapping.Refusals;
 import io.mortise.protocol.amqp.session.ChannelConsumer;
 import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.queue.QueueDelivery;
 
 /** Answers basic.get: the connection reads on when that is done. */
@@ -22,8 +23,9 @@ final class GetDelivery extends Deliveries {
             ClientChannel channel,
             ChannelConsumer taker,
             DeclaredQueue queue,
-            OutboundMapping mapping) {
-        super(channel, taker, queue, -1, mapping);
+            OutboundMapping mapping,
+            Tracing tracing) {
+        super(channel, taker, queue, -1, mapping, tracing);
     }
 
     /**

@@ -37,7 +37,7 @@ public final class LoopHandlers implements ServedLoops.Member {
                 new ChannelHandler(
                         new ExchangeHandler(hosts, access),
                         new QueueHandler(hosts, access, random),
-                        new ConsumeHandler(hosts, access, broker.messages(), clock, random),
+                        new ConsumeHandler(hosts, access, broker, clock, random),
                         new TransactionHandler(publish));
     }
 

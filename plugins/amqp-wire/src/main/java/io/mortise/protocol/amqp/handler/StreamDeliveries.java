@@ -12,6 +12,7 @@ import io.mortise.spi.broker.MessageReader;
 import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.queue.QueueConsumer;
 
 import org.jspecify.annotations.Nullable;
@@ -41,8 +42,9 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
             DeclaredQueue queue,
             int prefetch,
             StreamFilter filter,
-            OutboundMapping mapping) {
-        super(channel, consumer, queue, -1, mapping);
+            OutboundMapping mapping,
+            Tracing tracing) {
+        super(channel, consumer, queue, -1, mapping, tracing);
         this.prefetch = prefetch;
         this.filter = filter;
         this.mapping = mapping;

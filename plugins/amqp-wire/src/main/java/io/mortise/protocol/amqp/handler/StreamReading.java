@@ -12,6 +12,7 @@ import io.mortise.protocol.amqp.session.ChannelConsumer;
 import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.runtime.Clock;
 
@@ -60,9 +61,11 @@ record StreamReading(Partition log, StreamStart start, StreamFilter filter) {
             ChannelConsumer consumer,
             DeclaredQueue queue,
             ConsumerSpec spec,
-            OutboundMapping mapping) {
+            OutboundMapping mapping,
+            Tracing tracing) {
         StreamDeliveries deliveries =
-                new StreamDeliveries(channel, consumer, queue, spec.prefetch(), filter, mapping);
+                new StreamDeliveries(
+                        channel, consumer, queue, spec.prefetch(), filter, mapping, tracing);
         consumer.attach(deliveries, deliveries);
         deliveries.begin(queue.queue().consume(spec, deliveries), messages, log, start);
     }

@@ -13,6 +13,7 @@ import io.mortise.protocol.amqp.codec.method.Method;
 import io.mortise.protocol.amqp.traffic.Traffic.Event;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Publisher;
+import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Principal;
@@ -186,6 +187,11 @@ public final class ClientConnection extends OpenConnection {
     /** RabbitMQ's name for it: {@code 127.0.0.1:50000 -> 127.0.0.1:5672}. */
     public String name() {
         return text(remote()) + " -> " + text(local());
+    }
+
+    /** The client as spans name it, once it is open. */
+    public Tracing.Peer peer() {
+        return new Tracing.Peer("amqp", principal().tenant(), name(), host());
     }
 
     /** The address that the peer reached. */

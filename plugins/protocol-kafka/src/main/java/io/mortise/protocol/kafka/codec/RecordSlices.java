@@ -98,7 +98,7 @@ public final class RecordSlices implements BaseRecords {
     }
 
     /** To close when the last part was sent. */
-    FetchedBatches lease() {
+    public FetchedBatches lease() {
         return slice;
     }
 

@@ -12,6 +12,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
+import io.mortise.spi.broker.Tracing;
 import io.netty.util.concurrent.ScheduledFuture;
 
 import org.apache.kafka.common.IsolationLevel;
@@ -273,10 +274,15 @@ final class FetchOperation {
         }
         FetchResponseData response = new FetchResponseData();
         long offsets = 0;
+        Tracing tracing = services.broker().tracing();
+        Tracing.Peer peer = tracing.active() ? request.peer() : null;
         for (int i = 0; i < targets.size(); i++) {
             FetchSlot slot = targets.slot(i);
             if (whole || slot.isNews()) {
                 offsets += slot.offsetsFound();
+                if (peer != null) {
+                    slot.trace(tracing, peer);
+                }
                 slot.answer(response);
             }
         }

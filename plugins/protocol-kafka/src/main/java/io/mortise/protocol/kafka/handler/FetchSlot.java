@@ -7,6 +7,7 @@ import io.mortise.protocol.kafka.codec.RecordSlices;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Tracing;
 
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -184,6 +185,14 @@ final class FetchSlot {
                 || log == null
                 || log.highWatermark() != toldHighWatermark
                 || log.logStartOffset() != toldLogStart;
+    }
+
+    /** Tells of the records that {@link #answer} will hand over. */
+    void trace(Tracing tracing, Tracing.Peer peer) {
+        Topic known = topic.topic();
+        if (records != null && known != null) {
+            tracing.fetched(peer, known.name(), index, records.lease(), fetchOffset);
+        }
     }
 
     /** Answers; hands the records over. */

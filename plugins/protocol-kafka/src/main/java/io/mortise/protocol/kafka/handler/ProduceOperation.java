@@ -14,6 +14,7 @@ import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Placement;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.security.Operation;
 import io.netty.buffer.Unpooled;
@@ -63,6 +64,7 @@ final class ProduceOperation implements Runnable {
     private int batchRecords;
 
     private PartitionProduceResponse answer = NO_ANSWER;
+    private Tracing.@Nullable Appending spans;
     private int pending = 1;
     private boolean failed;
     private boolean stalled;
@@ -154,11 +156,21 @@ final class ProduceOperation implements Runnable {
         }
         batch = bytes;
         batchRecords = BatchHeader.recordCount(bytes, bytes.position());
+        Tracing tracing = services.broker().tracing();
+        spans =
+                tracing.active()
+                        ? tracing.appending(
+                                request.peer(),
+                                known.name(),
+                                data.index(),
+                                Unpooled.wrappedBuffer(bytes))
+                        : null;
         return append(known, asked);
     }
 
     private boolean append(Topic to, AckLevel asked) {
         PartitionProduceResponse appended = answer;
+        Tracing.Appending traced = spans;
         boolean answered =
                 to.append(
                         appended.index(),
@@ -166,7 +178,9 @@ final class ProduceOperation implements Runnable {
                         Partition.Origin.CLIENT,
                         asked,
                         connection.loop(),
-                        asked == AckLevel.SEQUENCED ? null : refused -> onLevel(appended, refused),
+                        asked == AckLevel.SEQUENCED
+                                ? null
+                                : refused -> onLevel(appended, traced, refused),
                         placement,
                         this);
         if (!answered) {
@@ -192,8 +206,12 @@ final class ProduceOperation implements Runnable {
             answer.setBaseOffset(placement.baseOffset())
                     .setLogAppendTimeMs(placement.logAppendTimeMillis());
             topicResponse.partitionResponses().add(answer);
-            pending += asked == AckLevel.SEQUENCED ? 0 : 1;
             connection.traffic().publishes().add(batchRecords);
+            if (asked != AckLevel.SEQUENCED) {
+                pending++;
+            } else if (spans != null) {
+                spans.completed(placement.baseOffset(), null);
+            }
             return true;
         }
         if (refusal.reason() == Reason.BUSY) {
@@ -207,6 +225,9 @@ final class ProduceOperation implements Runnable {
                         }
                     });
             return false;
+        }
+        if (spans != null) {
+            spans.completed(UNKNOWN_OFFSET, refusal);
         }
         Errors error = RefusalErrors.of(refusal);
         boolean notOpen = error == Errors.LEADER_NOT_AVAILABLE; // which answers no produce request
@@ -231,11 +252,17 @@ final class ProduceOperation implements Runnable {
         return true;
     }
 
-    private void onLevel(PartitionProduceResponse answer, @Nullable Refusal refusal) {
+    private void onLevel(
+            PartitionProduceResponse answer,
+            Tracing.@Nullable Appending traced,
+            @Nullable Refusal refusal) {
         if (refusal != null) {
             answer.setErrorCode(RefusalErrors.of(refusal).code())
                     .setErrorMessage(refusal.message())
                     .setBaseOffset(UNKNOWN_OFFSET);
+        }
+        if (traced != null) {
+            traced.completed(answer.baseOffset(), refusal);
         }
         finishOne();
     }

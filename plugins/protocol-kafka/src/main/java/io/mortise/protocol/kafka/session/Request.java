@@ -5,6 +5,7 @@ package io.mortise.protocol.kafka.session;
 
 import io.mortise.protocol.kafka.codec.RequestHeader;
 import io.mortise.protocol.kafka.codec.ResponseFrame;
+import io.mortise.spi.broker.Tracing;
 import io.netty.buffer.ByteBuf;
 
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -47,6 +48,12 @@ public final class Request<Q extends ApiMessage> {
     /** Key, version, client id. */
     public RequestHeader header() {
         return header;
+    }
+
+    /** The client as spans name it. */
+    public Tracing.Peer peer() {
+        Identity who = connection.identity();
+        return new Tracing.Peer("kafka", who.principal().tenant(), header.clientId(), who.host());
     }
 
     /** Version of request and response. */

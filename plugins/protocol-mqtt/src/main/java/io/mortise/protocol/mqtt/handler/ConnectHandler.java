@@ -82,7 +82,7 @@ final class ConnectHandler {
         SessionRequest request =
                 new SessionRequest(
                         admission.principal(),
-                        host(connection.connection().remote()),
+                        connection.host(),
                         connection.clientId(),
                         connection.loop().executor(),
                         packet.cleanStart(),
@@ -137,11 +137,5 @@ final class ConnectHandler {
         byte[] bytes = new byte[12];
         random.nextBytes(bytes);
         return "auto-" + HexFormat.of().formatHex(bytes);
-    }
-
-    private static String host(InetSocketAddress remote) {
-        return remote.getAddress() == null
-                ? remote.getHostString()
-                : remote.getAddress().getHostAddress();
     }
 }

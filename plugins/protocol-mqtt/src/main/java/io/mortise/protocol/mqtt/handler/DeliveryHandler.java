@@ -11,14 +11,17 @@ import io.mortise.protocol.mqtt.mapping.OutboundProperties;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.Counters;
 import io.mortise.spi.broker.Delivery;
+import io.mortise.spi.broker.Tracing;
 import io.netty.buffer.ByteBuf;
 
 /** PUBLISH to a client and what it answers (MQTT 5.0, 3.3 to 3.7, 4.3). On one loop. */
 final class DeliveryHandler {
     private final DeliveryEncoder encoder;
     private final Answers answers = new Answers();
+    private final Tracing tracing;
 
-    DeliveryHandler(Counters counters) {
+    DeliveryHandler(Counters counters, Tracing tracing) {
+        this.tracing = tracing;
         encoder = new DeliveryEncoder(new OutboundProperties(counters.skippedHeaders()));
     }
 
@@ -44,6 +47,9 @@ final class DeliveryHandler {
             outbox.append(payload.retainedSlice());
         }
         connection.loop().countDelivery(payloadLength);
+        if (tracing.active()) {
+            tracing.delivered(connection.peer(), delivery, null, delivery.duplicate());
+        }
         return true;
     }
 

@@ -25,8 +25,8 @@ public final class LoopHandlers implements ServedLoops.Member {
         this.loop = loop;
         this.settings = settings;
         this.connect = new ConnectHandler(broker, settings, random);
-        this.publish = new PublishHandler(settings);
-        this.delivery = new DeliveryHandler(loop.counters());
+        this.publish = new PublishHandler(settings, broker.tracing());
+        this.delivery = new DeliveryHandler(loop.counters(), broker.tracing());
         this.disconnect = new DisconnectHandler(settings);
     }
 

@@ -11,14 +11,17 @@ import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Session;
+import io.mortise.spi.broker.Tracing;
 
 /** PUBLISH from a client (MQTT 5.0, 3.3), and the answer once the broker has it. On one loop. */
 final class PublishHandler {
     private final MqttSettings settings;
     private final AddressCache addresses = new AddressCache();
     private final Answers answers = new Answers();
+    private final Tracing tracing;
 
-    PublishHandler(MqttSettings settings) {
+    PublishHandler(MqttSettings settings, Tracing tracing) {
+        this.tracing = tracing;
         this.settings = settings;
     }
 
@@ -48,15 +51,19 @@ final class PublishHandler {
         Session session = connection.session();
         Message message = InboundMapping.message(packet, addresses.of(packet));
         int packetId = packet.packetId();
-        switch (packet.qos()) {
-            case 0 -> session.publish(message, answers.unwanted(connection));
-            case 1 ->
-                    session.publish(message, answers.take(connection, PacketType.PUBACK, packetId));
-            default ->
-                    session.publishExactlyOnce(
-                            packetId,
-                            message,
-                            answers.take(connection, PacketType.PUBREC, packetId));
+        Session.PublishCallback answer =
+                switch (packet.qos()) {
+                    case 0 -> answers.unwanted(connection);
+                    case 1 -> answers.take(connection, PacketType.PUBACK, packetId);
+                    default -> answers.take(connection, PacketType.PUBREC, packetId);
+                };
+        if (tracing.active()) {
+            answer = tracing.publishing(connection.peer(), message, answer)::completed;
+        }
+        if (packet.qos() == 2) {
+            session.publishExactlyOnce(packetId, message, answer);
+        } else {
+            session.publish(message, answer);
         }
     }
 

@@ -16,6 +16,7 @@ import io.mortise.protocol.mqtt.codec.Property;
 import io.mortise.protocol.mqtt.codec.ProtocolVersion;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.spi.broker.Session;
+import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Principal;
@@ -23,6 +24,7 @@ import io.netty.buffer.ByteBufUtil;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -89,6 +91,20 @@ public final class ClientConnection extends OpenConnection {
     /** The kernel's session while {@link #isConnected}. */
     public Session session() {
         return Objects.requireNonNull(session);
+    }
+
+    /** The peer's address, as rules name it. */
+    public String host() {
+        InetSocketAddress remote = connection().remote();
+        return remote.getAddress() == null
+                ? remote.getHostString()
+                : remote.getAddress().getHostAddress();
+    }
+
+    /** The client as spans name it, once it is authenticated. */
+    public Tracing.Peer peer() {
+        return new Tracing.Peer(
+                "mqtt", Objects.requireNonNull(principal).tenant(), clientId, host());
     }
 
     /** The expiry in force. */

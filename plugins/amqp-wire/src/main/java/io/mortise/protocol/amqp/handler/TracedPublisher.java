@@ -1,0 +1,41 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.amqp.handler;
+
+import io.mortise.protocol.amqp.session.ClientConnection;
+import io.mortise.spi.broker.Message;
+import io.mortise.spi.broker.PublishCallback;
+import io.mortise.spi.broker.Publisher;
+import io.mortise.spi.broker.Tracing;
+
+import org.jspecify.annotations.Nullable;
+
+/** Tells the tracing of what one connection publishes. On its loop. */
+record TracedPublisher(Publisher publisher, Tracing tracing, ClientConnection connection)
+        implements Publisher {
+    @Override
+    public void publish(Message message, @Nullable PublishCallback callback) {
+        publisher.publish(message, callback == null ? null : traced(message, callback));
+    }
+
+    @Override
+    public void publishAuthorized(Message message, PublishCallback callback) {
+        publisher.publishAuthorized(message, traced(message, callback));
+    }
+
+    private PublishCallback traced(Message message, PublishCallback callback) {
+        return tracing.active()
+                ? tracing.publishing(connection.peer(), message, callback)
+                : callback;
+    }
+
+    @Override
+    public boolean publishable() {
+        return publisher.publishable();
+    }
+
+    @Override
+    public void close() {
+        publisher.close();
+    }
+}

@@ -1,0 +1,10 @@
+# Copyright 2026 the Mortise authors
+# SPDX-License-Identifier: Apache-2.0
+apiVersion: v2
+name: mortise
+description: One node of Mortise, a message broker that speaks MQTT, Kafka and AMQP on one log
+type: application
+version: 0.4.0-SNAPSHOT
+appVersion: 0.4.0-SNAPSHOT
+kubeVersion: ">=1.25.0-0"
+keywords: [mqtt, kafka, amqp, broker]

@@ -1,0 +1,56 @@
+{{- /*
+Copyright 2026 the Mortise authors
+SPDX-License-Identifier: Apache-2.0
+*/ -}}
+{{- /* The enabled listeners as YAML, each with its protocol, whether that is HTTP, and what Kafka advertises. */ -}}
+{{- define "mortise.listeners" -}}
+{{- $enabled := dict -}}
+{{- range $name, $given := .Values.listeners -}}
+{{-   if dig "enabled" true $given -}}
+{{-     $it := deepCopy $given -}}
+{{-     $protocol := $it.protocol | default $name -}}
+{{-     $pages := has $protocol (list "admin" "amqp-management" "amqp-prometheus" "kafka-connect") -}}
+{{-     $_ := set $it "protocol" $protocol -}}
+{{-     $_ = set $it "http" (or $pages (not (empty (dig "settings" "websocket" false $it)))) -}}
+{{-     if and (eq $protocol "kafka") (not $it.advertised) -}}
+{{-       if $it.ingress -}}
+{{-         $_ = set $it "advertised" (printf "%s:443" $it.ingress.host) -}}
+{{-       else if not $it.external -}}
+{{-         $_ = set $it "advertised" (printf "%s:%d" (include "mortise.host" $) (int $it.port)) -}}
+{{-       end -}}
+{{-     end -}}
+{{-     $_ = set $enabled $name $it -}}
+{{-   end -}}
+{{- end -}}
+{{- toYaml $enabled -}}
+{{- end -}}
+
+{{- /* mortise.yaml */ -}}
+{{- define "mortise.config" -}}
+{{- $entries := dict -}}
+{{- range $name, $it := .Values.listeners -}}
+{{-   if not $it.protocol -}}
+{{-     $_ := set $entries $name (dict "enabled" false) -}}
+{{-   end -}}
+{{- end -}}
+{{- range $name, $it := include "mortise.listeners" . | fromYaml -}}
+{{-   $entry := dict "bind" $.Values.bind "port" (int $it.port) -}}
+{{-   if ne $it.protocol $name -}}
+{{-     $_ := set $entry "protocol" $it.protocol -}}
+{{-   end -}}
+{{-   with $it.advertised -}}
+{{-     $_ := set $entry "advertised" . -}}
+{{-   end -}}
+{{-   if $it.tlsSecret -}}
+{{-     $folder := printf "/etc/mortise-tls/%s" $name -}}
+{{-     $tls := dict "certificate" (print $folder "/tls.crt") "key" (print $folder "/tls.key") -}}
+{{-     if $it.clientCertificates -}}
+{{-       $_ := set $tls "clients" (print $folder "/ca.crt") -}}
+{{-     end -}}
+{{-     $_ := set $entry "tls" $tls -}}
+{{-   end -}}
+{{-   $_ := set $entries $name (mergeOverwrite (default dict $it.settings) $entry) -}}
+{{- end -}}
+{{- $own := dict "listeners" $entries "security" (dict "anonymous" false) -}}
+{{- toYaml (mergeOverwrite $own (deepCopy .Values.config)) -}}
+{{- end -}}

@@ -1,0 +1,31 @@
+{{- /*
+Copyright 2026 the Mortise authors
+SPDX-License-Identifier: Apache-2.0
+*/ -}}
+{{- /* At most 52 characters: a StatefulSet puts 11 more into a label of its pods. */ -}}
+{{- define "mortise.name" -}}
+{{- $usual := ternary .Release.Name (printf "%s-mortise" .Release.Name) (contains "mortise" .Release.Name) -}}
+{{- .Values.fullnameOverride | default $usual | replace "." "-" | trunc 52 | trimSuffix "-" -}}
+{{- end -}}
+
+{{- /* The Service inside the cluster. */ -}}
+{{- define "mortise.host" -}}
+{{ include "mortise.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
+{{- define "mortise.passwordSecret" -}}
+{{ .Values.auth.existingSecret | default (printf "%s-admin" (include "mortise.name" .)) }}
+{{- end -}}
+
+{{- /* Without versions: what has these cannot be changed by an upgrade. */ -}}
+{{- define "mortise.selector" -}}
+app.kubernetes.io/name: mortise
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "mortise.labels" -}}
+{{ include "mortise.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
+{{- end -}}

@@ -1,0 +1,14 @@
+{{- /*
+Copyright 2026 the Mortise authors
+SPDX-License-Identifier: Apache-2.0
+*/ -}}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "mortise.name" $ }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels:
+    {{- include "mortise.labels" $ | nindent 4 }}
+data:
+  mortise.yaml: |
+    {{- include "mortise.config" . | nindent 4 }}

@@ -1,0 +1,142 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.helm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.mortise.connector.testing.ServerProcess;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/** Kubernetes' API server and its etcd on loopback. There are no nodes: no pod runs. */
+final class ApiServer implements AutoCloseable {
+    private final Deque<ServerProcess> processes = new ArrayDeque<>();
+    private final String token = UUID.randomUUID().toString();
+    private final int port = ServerProcess.freePort();
+    private final Path directory;
+    private final LoopbackCertificate tls;
+    private final HttpClient http;
+
+    ApiServer(Path directory) throws Exception {
+        this.directory = directory;
+        this.tls = LoopbackCertificate.in(directory);
+        this.http = HttpClient.newBuilder().sslContext(tls.trusted()).build();
+    }
+
+    /** Starts both, and writes {@code kubeconfig} into the directory. */
+    void start() throws Exception {
+        Path tokens = directory.resolve("tokens");
+        Files.writeString(tokens, token + ",test,1,system:masters\n");
+        List<String> command =
+                List.of(
+                        ServerProcess.program("kube-apiserver", "kubernetes-server").toString(),
+                        "--etcd-servers=" + startEtcd(),
+                        "--bind-address=127.0.0.1",
+                        "--advertise-address=127.0.0.1",
+                        "--endpoint-reconciler-type=none",
+                        "--secure-port=" + port,
+                        "--tls-cert-file=" + tls.certificate(),
+                        "--tls-private-key-file=" + tls.key(),
+                        "--token-auth-file=" + tokens,
+                        "--authorization-mode=RBAC",
+                        "--disable-admission-plugins=ServiceAccount",
+                        "--service-account-issuer=https://127.0.0.1:" + port,
+                        "--service-account-key-file=" + tls.key(),
+                        "--service-account-signing-key-file=" + tls.key(),
+                        "--service-cluster-ip-range=10.96.0.0/24");
+        processes.push(ServerProcess.start(directory.resolve("api"), port, command));
+        awaitReady();
+        Files.writeString(
+                directory.resolve("kubeconfig"),
+                """
+                apiVersion: v1
+                kind: Config
+                current-context: test
+                contexts: [{name: test, context: {cluster: test, user: test}}]
+                clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: "%s"}}]
+                users: [{name: test, user: {token: "%s"}}]
+                """
+                        .formatted(port, tls.certificate(), token));
+    }
+
+    private String startEtcd() throws IOException, InterruptedException {
+        int clients = ServerProcess.freePort();
+        String url = "http://127.0.0.1:" + clients;
+        String peers = "http://127.0.0.1:" + ServerProcess.freePort();
+        List<String> command =
+                List.of(
+                        ServerProcess.program("etcd", "etcd").toString(),
+                        "--unsafe-no-fsync",
+                        "--listen-client-urls=" + url,
+                        "--advertise-client-urls=" + url,
+                        "--listen-peer-urls=" + peers,
+                        "--initial-advertise-peer-urls=" + peers,
+                        "--initial-cluster=default=" + peers);
+        processes.push(ServerProcess.start(directory.resolve("etcd"), clients, command));
+        return url;
+    }
+
+    /** It takes 5 s of a processor, so minutes of a busy machine. */
+    private void awaitReady() throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(4);
+        while (!ready()) {
+            if (System.nanoTime() > deadline) {
+                throw new IOException("not ready: " + processes.element().log());
+            }
+            TimeUnit.MILLISECONDS.sleep(200);
+        }
+    }
+
+    private boolean ready() {
+        try {
+            return send("GET", "/readyz", "").statusCode() == 200;
+        } catch (IOException | InterruptedException notYet) {
+            return false;
+        }
+    }
+
+    HttpResponse<String> send(String method, String path, String json)
+            throws IOException, InterruptedException {
+        return http.send(
+                HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
+                        .header("Authorization", "Bearer " + token)
+                        .header("Content-Type", "application/json")
+                        .method(method, BodyPublishers.ofString(json))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    JsonNode get(String path) throws IOException, InterruptedException {
+        HttpResponse<String> answer = send("GET", path, "");
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return new ObjectMapper().readTree(answer.body());
+    }
+
+    void create(String path, String json) throws IOException, InterruptedException {
+        HttpResponse<String> answer = send("POST", path, json);
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(201);
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        http.shutdownNow();
+        while (!processes.isEmpty()) {
+            processes.pop().kill();
+        }
+    }
+}

@@ -63,6 +63,10 @@
             <outputDirectory>conf</outputDirectory>
         </fileSet>
         <fileSet>
+            <directory>src/main/monitoring</directory>
+            <outputDirectory>monitoring</outputDirectory>
+        </fileSet>
+        <fileSet>
             <directory>src/main</directory>
             <outputDirectory/>
             <includes>

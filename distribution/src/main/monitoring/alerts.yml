@@ -1,0 +1,209 @@
+# Copyright 2026 the Mortise authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# Alert rules for Prometheus. The thresholds are starting points: change them to fit your load.
+groups:
+  - name: mortise-broker
+    rules:
+      - alert: MortiseDown
+        expr: up{job=~".*mortise.*"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer scrapes"
+          description: The broker is down, its admin port cannot be reached, or the login is refused. The targets page of Prometheus says which.
+      - alert: MortiseNotReady
+        expr: mortise_broker_ready == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} runs but does not serve"
+          description: mortise status says what it waits for.
+      - alert: MortiseRestarting
+        expr: resets(mortise_process_uptime_seconds[30m]) >= 3
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} started {{ $value }} times in 30 minutes"
+          description: Look at the end of its log before each start. A broker that runs out of memory exits.
+      - alert: MortisePluginFailed
+        expr: mortise_plugin_failed > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A plugin of {{ $labels.instance }} has failed"
+          description: mortise plugin list says which, and why.
+      - alert: MortiseMetadataUnavailable
+        expr: mortise_metadata_available == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot change its metadata"
+          description: Topics, users and rules cannot be created or changed. Check the disk of the data directory, or the other nodes.
+      - alert: MortiseUnexpectedErrors
+        expr: increase(mortise_mqtt_failures_total[15m]) > 0 or increase(mortise_amqp_failures_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} closed connections after unexpected exceptions"
+          description: This is a bug. Please report it with the stack trace from the log.
+
+  - name: mortise-storage
+    rules:
+      - alert: MortiseDataLost
+        expr: mortise_partition_lost_offsets_total > 0 or mortise_session_lost_states_total > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has lost acknowledged data"
+          description: The log names what is missing. Keep the data directory as it is. The alert ends with the next start.
+      - alert: MortiseDataDamaged
+        expr: >-
+          mortise_partition_damaged_ranges_total > 0
+          or mortise_storage_segment_corrupt_total > 0
+          or mortise_storage_rocksdb_corrupt_total > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has found damaged data"
+          description: The disk returns wrong bytes; they are not served. mortise status shows the ranges. The alert ends with the next start.
+      - alert: MortiseWritesFailing
+        expr: increase(mortise_partition_failed_rounds_total[10m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} fails to write to a disk"
+          description: Publishers are refused. The log names the disk and the error.
+      - alert: MortiseDirectoryOffline
+        expr: mortise_partition_directory_online == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Directory {{ $labels.directory }} of {{ $labels.instance }} is out of service"
+          description: Its partitions are not served. mortise status says why.
+      - alert: MortiseDiskAlmostFull
+        expr: mortise_partition_directory_free_bytes / mortise_partition_directory_size_bytes < 0.1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Directory {{ $labels.directory }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
+          description: Add space, shorten retention or delete topics. A full disk refuses publishers.
+      - alert: MortiseDiskFillingUp
+        expr: >-
+          predict_linear(mortise_partition_directory_free_bytes[6h], 24 * 3600) < 0
+          and mortise_partition_directory_free_bytes / mortise_partition_directory_size_bytes < 0.4
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Directory {{ $labels.directory }} of {{ $labels.instance }} will be full within a day"
+          description: Add space, or shorten the retention of the topics that grow.
+      - alert: MortiseDiskSlow
+        expr: rate(mortise_partition_force_seconds_sum[5m]) / rate(mortise_partition_force_seconds_count[5m]) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Forcing to directory {{ $labels.directory }} of {{ $labels.instance }} takes {{ $value | humanizeDuration }}"
+          description: Every durable acknowledgement waits at least that long. The disk is overloaded or failing.
+
+  - name: mortise-resources
+    rules:
+      - alert: MortiseHeapAlmostFull
+        expr: min_over_time(mortise_process_heap_bytes[10m]) / mortise_process_heap_limit_bytes > 0.85
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The heap of {{ $labels.instance }} stays {{ $value | humanizePercentage }} full"
+          description: Collections free too little. Raise -Xmx in MORTISE_JAVA_OPTS.
+      - alert: MortiseGarbageCollectionHigh
+        expr: sum without (collector) (rate(mortise_process_gc_seconds_total{collector!~".* Cycles"}[5m])) > 0.2
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} pauses for garbage collection {{ $value | humanizePercentage }} of the time"
+          description: Raise -Xmx in MORTISE_JAVA_OPTS.
+      - alert: MortiseOpenFilesNearLimit
+        expr: mortise_process_open_files / mortise_process_open_files_limit > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
+          description: At the limit it can neither accept connections nor open logs. Raise LimitNOFILE or ulimit -n.
+
+  - name: mortise-clients
+    rules:
+      - alert: MortiseCertificateExpiring
+        expr: mortise_listener_certificate_expiry_seconds - time() < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of listener {{ $labels.listener }} of {{ $labels.instance }} has expired, or will within 14 days"
+          description: Replace its files; the broker reads them again without a restart.
+      - alert: MortiseConnectionsRefused
+        expr: increase(mortise_listener_refused_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Listener {{ $labels.listener }} of {{ $labels.instance }} is at its maxConnections"
+          description: Raise the limit, or find the clients that leave connections open.
+      - alert: MortiseLoginsRefused
+        expr: rate(mortise_security_authentications_total{outcome="refused"}[5m]) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses {{ $value | humanize }} logins a second"
+          description: Clients have an outdated password, or somebody guesses. The log names users and addresses.
+      - alert: MortiseSessionTakeovers
+        expr: rate(mortise_session_takeovers_total[5m]) > 0.5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "MQTT clients of {{ $labels.instance }} keep taking sessions from each other"
+          description: Two clients use the same client identifier.
+
+  - name: mortise-consumers
+    rules:
+      - alert: MortiseConsumerGroupLagging
+        expr: mortise_consumer_group_lag_records > 1000 and deriv(mortise_consumer_group_lag_records[10m]) >= 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} of {{ $labels.instance }} is {{ $value | humanize }} records behind and does not catch up"
+          description: Its consumers are missing, stuck or too slow. Delete a group that is not used any more.
+      - alert: MortiseQueueNotConsumed
+        expr: mortise_queue_oldest_message_seconds > 600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A message has waited in a queue of {{ $labels.instance }} for {{ $value | humanizeDuration }}"
+          description: Consumers are missing or too slow. mortise queue list shows where messages wait.
+      - alert: MortiseDeadLettersStuck
+        expr: mortise_queue_kept_dead_messages > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} dead letters of {{ $labels.instance }} have nowhere to go"
+          description: Their dead-letter exchange or its queue is missing, or that queue is full.
+      - alert: MortiseMessagesDropped
+        expr: rate(mortise_session_qos0_dropped_messages_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} drops {{ $value | humanize }} QoS 0 messages a second"
+          description: MQTT subscribers do not keep up.
+      - alert: MortiseMessagesDeletedUnread
+        expr: >-
+          increase(mortise_session_overtaken_offsets_total[15m]) > 0
+          or increase(mortise_queue_overtaken_messages_total[15m]) > 0
+          or increase(mortise_partition_overtaken_holds_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} deleted messages before a session, queue or connector had read them"
+          description: Retention is too short for how long readers are away.
+      - alert: MortiseConnectorFailed
+        expr: mortise_connector_failed > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "A connector of {{ $labels.instance }} has given up"
+          description: mortise connector list names it, and mortise connector status NAME says why.
+      - alert: MortiseConnectorLagging
+        expr: mortise_connector_lag_records > 1000 and deriv(mortise_connector_lag_records[10m]) >= 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Connector {{ $labels.connector }} of {{ $labels.instance }} is {{ $value | humanize }} records behind and does not catch up"
+          description: mortise connector status NAME says why. If it works, allow it more tasks.

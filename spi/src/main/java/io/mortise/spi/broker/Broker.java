@@ -39,6 +39,14 @@ public interface Broker {
     /** All nodes that serve clients, in order of id. */
     List<Node> nodes();
 
+    /**
+     * The protocol of one of this node's {@linkplain Endpoint#listener listeners}: the name by
+     * which its plugin asked for it, such as {@code mqtt} for a listener {@code mqtts}.
+     */
+    default String protocolOf(String listener) {
+        return listener; // of a broker with one listener for each protocol
+    }
+
     /** A block of idempotent producer ids that no one else will ever get. */
     CompletionStage<ProducerIdBlock> allocateProducerIds();
 

@@ -102,6 +102,11 @@ final class NodeBroker implements Broker {
     }
 
     @Override
+    public String protocolOf(String listener) {
+        return listeners.protocolOf(listener);
+    }
+
+    @Override
     public List<LogDirectory> logDirectories() {
         return directories.all();
     }

@@ -126,6 +126,15 @@ public final class Listeners implements AutoCloseable {
         return endpoints;
     }
 
+    /** As {@link io.mortise.spi.broker.Broker#protocolOf}. */
+    public String protocolOf(String listener) {
+        return claims.stream()
+                .filter(claim -> claim.name().equals(listener))
+                .map(Claim::protocol)
+                .findFirst()
+                .orElse(listener);
+    }
+
     /** Names of the open listeners that other machines can reach. */
     public synchronized List<String> beyondLoopback() {
         var names = new ArrayList<String>();

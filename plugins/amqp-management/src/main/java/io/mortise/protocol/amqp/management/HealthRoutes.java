@@ -100,10 +100,7 @@ final class HealthRoutes {
     /** One, or several with commas between them: any will do. */
     private Object protocols(Call call) {
         String wanted = call.variable("protocols");
-        Set<String> open =
-                endpoints().stream()
-                        .map(Endpoint::listener)
-                        .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> open = openProtocols();
         for (String protocol : wanted.split(",")) {
             if (open.contains(LISTENERS.getOrDefault(protocol, protocol))) {
                 return Json.object("status", "ok", "protocol", protocol);
@@ -123,12 +120,18 @@ final class HealthRoutes {
     }
 
     private Object ready(Call call) {
-        return endpoints().stream().anyMatch(it -> it.listener().equals("amqp"))
+        return openProtocols().contains("amqp")
                 ? OK
                 : new Answer(
                         503,
                         Json.object(
                                 "status", "failed", "reason", "the port of clients is not open"));
+    }
+
+    private Set<String> openProtocols() {
+        return endpoints().stream()
+                .map(it -> inside.broker().protocolOf(it.listener()))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private List<Endpoint> endpoints() {

@@ -176,11 +176,12 @@ final class NodeRoutes {
     }
 
     /** RabbitMQ's name of a listener's protocol. */
-    static String protocol(Endpoint endpoint) {
-        return switch (endpoint.listener()) {
+    private String protocol(Endpoint endpoint) {
+        String protocol = inside.broker().protocolOf(endpoint.listener());
+        return switch (protocol) {
             case ManagementServer.LISTENER -> "http";
             case "amqp-prometheus" -> "http/prometheus";
-            default -> endpoint.listener();
+            default -> protocol;
         };
     }
 
@@ -241,10 +242,10 @@ final class NodeRoutes {
     /** RabbitMQ's plugins whose work is done here. */
     private List<String> plugins() {
         List<String> plugins = new ArrayList<>(PLUGINS);
-        for (Endpoint endpoint : inside.broker().self().endpoints()) {
-            if (endpoint.listener().equals("mqtt")) {
-                plugins.add("rabbitmq_mqtt");
-            }
+        if (inside.broker().self().endpoints().stream()
+                .map(this::protocol)
+                .anyMatch("mqtt"::equals)) {
+            plugins.add("rabbitmq_mqtt");
         }
         return plugins;
     }

@@ -9,6 +9,7 @@ import io.mortise.spi.protocol.Detector;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.runtime.Clock;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 
@@ -146,19 +147,15 @@ final class Claim {
         var held = (HeldBytes) waiting.handler();
         Channel channel = waiting.channel();
         channel.config().setAutoRead(false);
-        channel.deregister()
-                .addListener(
-                        left ->
-                                plugin().adopt(channel)
-                                        .addListener(
-                                                adopted -> {
-                                                    if (adopted.isSuccess()) {
-                                                        arrived.run();
-                                                        held.passOn(waiting);
-                                                    } else {
-                                                        held.forget();
-                                                    }
-                                                }));
+        ChannelFutureListener adopted =
+                future -> {
+                    if (future.isSuccess()) {
+                        held.passOn(waiting, arrived);
+                    } else {
+                        held.forget();
+                    }
+                };
+        channel.deregister().addListener(left -> plugin().adopt(channel).addListener(adopted));
     }
 
     /** Begins a channel's first-frame time-out. */
@@ -179,8 +176,7 @@ final class Claim {
     /** Has the plugin add its handlers. */
     void open(Arrival arrival) {
         Channel channel = arrival.channel();
-        InetSocketAddress remote = Peers.of(channel);
-        if (remote == null) {
+        if (!(Peers.of(channel) instanceof InetSocketAddress remote)) {
             channel.close();
             return;
         }

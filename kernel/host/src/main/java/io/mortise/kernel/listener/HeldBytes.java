@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Keeps what a connection has sent until the plugin that it goes to has added its handlers. */
 class HeldBytes extends ChannelInboundHandlerAdapter {
     private @Nullable ByteBuf held;
+    private boolean ended;
 
     /** Null if nothing has come. */
     final @Nullable ByteBuf held() {
@@ -29,8 +30,16 @@ class HeldBytes extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Leaves the pipeline: the handlers behind it see a fresh connection with these bytes. */
-    final void passOn(ChannelHandlerContext ctx) {
+    /**
+     * Leaves the pipeline: the handlers behind it see a fresh connection with these bytes.
+     *
+     * @param next adds them; not run if the connection has ended, of which they would never hear
+     */
+    final void passOn(ChannelHandlerContext ctx, Runnable next) {
+        if (ended) {
+            return;
+        }
+        next.run();
         ctx.channel().config().setAutoRead(true); // first: the plugin may stop it again
         ctx.fireChannelActive();
         ByteBuf bytes = held;
@@ -42,11 +51,19 @@ class HeldBytes extends ChannelInboundHandlerAdapter {
         ctx.pipeline().remove(this);
     }
 
+    /** The connection goes nowhere. */
     final void forget() {
+        ended = true;
         if (held != null) {
             held.release();
             held = null;
         }
+    }
+
+    @Override
+    public final void channelInactive(ChannelHandlerContext ctx) {
+        forget();
+        ctx.fireChannelInactive();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.netty.util.AttributeKey;
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 
 /** Who is at the other end of a connection: the socket's peer, or the client that a proxy named. */
 final class Peers {
@@ -21,9 +22,7 @@ final class Peers {
     }
 
     /** Null if the socket was reset before anybody asked. */
-    static @Nullable InetSocketAddress of(Channel channel) {
-        return channel.hasAttr(CLIENT)
-                ? channel.attr(CLIENT).get()
-                : (InetSocketAddress) channel.remoteAddress();
+    static @Nullable SocketAddress of(Channel channel) {
+        return channel.hasAttr(CLIENT) ? channel.attr(CLIENT).get() : channel.remoteAddress();
     }
 }

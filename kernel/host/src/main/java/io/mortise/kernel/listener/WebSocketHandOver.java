@@ -112,13 +112,11 @@ final class WebSocketHandOver {
         boolean local =
                 connection.remote().getAddress().isLoopbackAddress()
                         && !request.forwardedFromAfar();
-        return port.addresses().stream()
-                .map(InetSocketAddress::getAddress)
-                .anyMatch(
-                        bound ->
-                                bound.isLoopbackAddress()
-                                        ? local
-                                        : bound.isAnyLocalAddress() || bound.equals(reached));
+        return local
+                || port.addresses().stream()
+                        .map(InetSocketAddress::getAddress)
+                        .filter(bound -> !bound.isLoopbackAddress())
+                        .anyMatch(bound -> bound.isAnyLocalAddress() || bound.equals(reached));
     }
 
     private void move(Claim guest, ChannelHandlerContext waiting) {

@@ -1,0 +1,60 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.listener;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/** An authority, ca.crt, and certificates for this machine that it signs, made by openssl. */
+final class Certificates {
+    /** What openssl's {@code -newkey} takes for the quickest kind of key. */
+    static final String EC = "ec -pkeyopt ec_paramgen_curve:P-256";
+
+    private final Path folder;
+
+    Certificates(Path folder) throws IOException, InterruptedException {
+        this.folder = folder;
+        Programs.run(
+                folder,
+                "openssl req -x509 -nodes -subj /CN=ca -keyout ca.key -out ca.crt -newkey " + EC);
+    }
+
+    /** Makes NAME.crt and NAME.key, the key in PKCS#8. */
+    X509Certificate issue(String name, String keyKind, int days) throws Exception {
+        Programs.run(
+                folder,
+                ("openssl req -x509 -nodes -CA ca.crt -CAkey ca.key -subj /CN=%1$s -keyout %1$s.key"
+                     + " -out %1$s.crt -days %2$d -addext basicConstraints=CA:FALSE -addext"
+                     + " subjectAltName=DNS:localhost,IP:127.0.0.1 -newkey %3$s")
+                        .formatted(name, days, keyKind));
+        return read(name);
+    }
+
+    /** Believes the authority. */
+    SSLContext trusting() throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        store.setCertificateEntry("ca", read("ca"));
+        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
+    }
+
+    private X509Certificate read(String name) throws IOException, GeneralSecurityException {
+        try (InputStream in = Files.newInputStream(folder.resolve(name + ".crt"))) {
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(in);
+        }
+    }
+}

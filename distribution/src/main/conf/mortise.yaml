@@ -17,16 +17,27 @@
 # eventLoops: 2
 
 # Where clients reach the broker: loopback only, until there are users and security.anonymous is false.
+# See docs/administration/listeners.md.
 listeners:
 #  mqtt:
+#    enabled: true                   # false: its port stays closed
 #    bind: [127.0.0.1, "::1"]        # addresses; 0.0.0.0 is every IPv4 one
 #    port: 1883                      # each protocol's usual port
 #    advertised: broker.example:1883 # what clients are told, host or host:port; without it, where the listener is
 #    maxConnections: 100000          # at once; one more is closed as it comes
 #    tls:                            # PEM files, relative to the folder that holds conf/; without this section: plain
-#      certificate: conf/server.crt
+#      certificate: conf/server.crt  # renewed files are used without a restart
 #      key: conf/server.key
 #      clients: conf/clients.crt     # authorities whose certificates clients may show instead of a password (AMQP: EXTERNAL)
+#      requireClientCertificate: false # true: no client without one
+#  mqtt-ws:                          # an example of one more listener: a name of your own, and the protocol
+#    protocol: mqtt
+#    port: 8084
+#    websocket:                      # or just true
+#      path: /mqtt                   # without it: every path
+#      origins: [https://app.example] # web pages that may connect; without it all, but only local ones while security.anonymous is true
+#    proxyProtocol:                  # every connection begins with a PROXY header, version 1 or 2
+#      from: [10.0.0.0/8]            # and comes from one of these addresses
 #  kafka:
 #    bind: [127.0.0.1, "::1"]
 #    port: 9092
@@ -44,7 +55,7 @@ listeners:
 #    port: 8083
 #  admin:
 #    bind: [127.0.0.1, "::1"]
-#    port: 8080
+#    port: 8080                      # also MQTT over WebSocket at /mqtt, for those whom an MQTT listener lets in; 'websocket: true' for all, false for nobody
 
 topics:
   # In force where a topic has no value of its own; `mortise topic describe` shows both.

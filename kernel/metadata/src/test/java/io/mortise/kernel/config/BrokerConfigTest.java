@@ -262,6 +262,7 @@ final class BrokerConfigTest {
         assertThat(config.listeners())
                 .containsOnlyKeys(
                         "mqtt",
+                        "mqtt-ws",
                         "kafka",
                         "amqp",
                         "amqp-management",

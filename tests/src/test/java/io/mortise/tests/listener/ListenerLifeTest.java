@@ -23,7 +23,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Listeners that are refused, switched off, and handed from one run of a plugin to the next. */
 @Timeout(180)
@@ -94,6 +93,17 @@ class ListenerLifeTest {
         assertThatThrownBy(builder(listeners).usualPorts()::check).hasMessageContaining(message);
     }
 
+    /**
+     * It would not if one of the plugins that are shipped kept the names of its listeners quiet.
+     */
+    @Test
+    void theCheckRefusesAFurtherListenerWithoutProtocol() {
+        assertThatThrownBy(
+                        builder("mqtts: {port: 8883}").bundles(Shipped.home().resolve("plugins"))
+                                ::check)
+                .hasMessageContaining("names it by 'protocol:'");
+    }
+
     @Test
     void aPortThatIsSwitchedOffOrOnAnotherAddressIsFree() throws Exception {
         String listeners =
@@ -135,7 +145,7 @@ class ListenerLifeTest {
 
     private Path bundles() throws Exception {
         Path bundles = Files.createDirectory(folder.resolve("plugins"));
-        for (String id : Stream.concat(PLUGINS.stream(), Stream.of("auth-builtin")).toList()) {
+        for (String id : PLUGINS) {
             Files.copy(shipped(id), bundles.resolve(shipped(id).getFileName()));
         }
         return bundles;

@@ -19,4 +19,9 @@ final class Closings {
     static void tell(Channel channel, String why) {
         CONNECTIONS.debug("client at {} closed: {}", Peers.of(channel), why);
     }
+
+    /** A client's text as it may stand in a reason. */
+    static String printable(String text) {
+        return text.replaceAll("[^ -~]", "?");
+    }
 }

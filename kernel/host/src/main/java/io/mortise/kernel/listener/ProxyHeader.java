@@ -59,7 +59,9 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (!failed) {
             failed = true;
-            Closings.tell(ctx.channel(), "no PROXY header: " + cause.getMessage());
+            Closings.tell(
+                    ctx.channel(),
+                    "no PROXY header: " + Closings.printable(String.valueOf(cause.getMessage())));
             ctx.close();
         }
     }

@@ -68,7 +68,7 @@ record WebSocketRequest(Channel channel, String target, HttpHeaders headers) {
                     channel,
                     FORBIDDEN,
                     "a page of the origin '%s' may not connect: name it in listeners.%s.websocket.origins"
-                            .formatted(headers.get(ORIGIN).replaceAll("[^ -~]", "?"), listener));
+                            .formatted(Closings.printable(headers.get(ORIGIN)), listener));
         } else {
             return true;
         }

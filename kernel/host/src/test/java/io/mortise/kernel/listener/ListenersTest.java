@@ -219,6 +219,18 @@ class ListenersTest {
     }
 
     @Test
+    void nothingStandsInTheWayOfPlainBytes() throws Exception {
+        try (var plugin = plugin("echo")) {
+            echo(plugin, "echo", Detector.ANY);
+            try (Socket socket = connect("echo")) {
+                assertThat(answer(socket, "a")).isEqualTo("echo:a");
+                assertThat(accepted.take().channel().pipeline().toMap().values())
+                        .hasExactlyElementsOfTypes(LingeringClose.class, Echo.class);
+            }
+        }
+    }
+
+    @Test
     void speaksTls() throws Exception {
         settings.put("echo", new ListenerSettings(List.of("127.0.0.1"), 0, tls(), 10, null, 0));
         try (var plugin = plugin("echo")) {

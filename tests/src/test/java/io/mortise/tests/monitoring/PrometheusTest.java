@@ -59,15 +59,6 @@ class PrometheusTest {
               - {principal: "User:ann", resource: all, pattern: "*"}
               - {principal: "User:prometheus", resource: cluster, pattern: broker, operation: describe}
             """;
-    private static final String CONFIG =
-            """
-            listeners:
-              mqtts: {protocol: mqtt, port: %d, tls: {certificate: server.crt, key: server.key}}
-            monitoring: {sysIntervalSeconds: 0}
-            plugins:
-              auth-builtin: {iterations: 10000}
-              protocol-kafka: {group.initial.rebalance.delay.ms: 0}
-            """;
 
     private final HttpClient http = HttpClient.newHttpClient();
     private WatchedBroker broker;
@@ -81,6 +72,16 @@ class PrometheusTest {
                         + home
                         + " && openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
                         + " -subj /CN=localhost -keyout server.key -out server.crt");
+        String config =
+                """
+                listeners:
+                  mqtts: {protocol: mqtt, port: %d, tls: {certificate: server.crt, key: server.key}}
+                monitoring: {sysIntervalSeconds: 0}
+                plugins:
+                  auth-builtin: {iterations: 10000}
+                  protocol-kafka: {group.initial.rebalance.delay.ms: 0}
+                """
+                        .formatted(ServerProcess.freePort());
         broker =
                 new WatchedBroker(
                         EmbeddedBroker.builder(home.resolve("data"))
@@ -95,7 +96,7 @@ class PrometheusTest {
                                         "auth-builtin",
                                         "admin-http",
                                         "connector-jdbc")
-                                .config(CONFIG.formatted(ServerProcess.freePort()))
+                                .config(config)
                                 .users(UsersFile.read("users.yaml", USERS))
                                 .start());
         startPrometheus(Files.createDirectory(home.resolve("prometheus")));

@@ -256,6 +256,7 @@ class SysTopicsTest {
                 Await.until(
                         "its will",
                         () -> watcher.lines().contains(SYS + "connection/edge/state 0"));
+                broker.await("mortise_session_states_in_memory", 0); // its last write to a log
             }
         }
     }

@@ -55,8 +55,11 @@ class RightsTest {
                             "",
                             "x-dead-letter-routing-key",
                             "dead"));
+            channel.queueDeclare("kept", true, false, false, null);
+            channel.basicPublish("", "kept", null, new byte[1]);
             channel.basicPublish("", "work", null, new byte[1]);
             api.await("/queues/dead", it -> it.path("ready").asInt() == 1);
+            api.await("/queues/kept", it -> it.path("ready").asInt() == 1);
         }
         Mqtt5BlockingClient device = api.mqtt("pump").buildBlocking();
         device.connectWith()
@@ -112,7 +115,7 @@ class RightsTest {
     @Test
     void aReplayReadsOneQueueAndWritesAnother() {
         api.call(watcher, 200, "GET", "/queues/dead", "");
-        api.call(watcher, 403, "GET", "/queues/dead/messages", "");
+
         api.call(watcher, 403, "POST", "/queues/dead/replay", "");
         api.call(watcher, 403, "POST", "/queues/dead/purge", "");
         api.call(watcher, 403, "POST", "/queues/absent/purge", "");
@@ -129,6 +132,17 @@ class RightsTest {
         String mover = api.user("mover", "read queue dead", "write queue work");
         assertThat(api.call(mover, 200, "POST", "/queues/dead/replay", "").path("replayed").asInt())
                 .isOne();
+    }
+
+    @Test
+    void theRoleReaderLooksIntoQueuesAndTakesNothing() {
+        String reader = api.user("onlooker");
+        api.call(200, "PUT", "/users/onlooker", "{'role': 'reader'}");
+
+        assertThat(api.call(reader, 200, "GET", "/queues/kept/messages", "").path("messages"))
+                .hasSize(1);
+        api.call(reader, 403, "POST", "/queues/kept/purge", "");
+        api.call(watcher, 403, "GET", "/queues/kept/messages", "");
     }
 
     @Test

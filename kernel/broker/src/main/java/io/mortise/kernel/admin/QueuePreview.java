@@ -9,6 +9,8 @@ import io.mortise.kernel.queue.WaitingMessages.Run;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.ProtocolQueues.Death;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,12 +18,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** One look at the first messages of a queue, which takes none of them. Blocks. */
+/**
+ * One look at the first messages of a queue, which takes none of them. It is for who may consume
+ * from the queue, or may read those messages in their topics anyway. Blocks.
+ */
 final class QueuePreview {
     private static final int DEFAULT_MESSAGES = 100;
     private static final int MOST_MESSAGES = 1_000;
     private static final long MOST_BYTES = 8 << 20;
 
+    private final AdminCall call;
     private final AdministeredQueue queue;
     private final MessageBrowser browser;
     private final int limit;
@@ -32,6 +38,7 @@ final class QueuePreview {
 
     QueuePreview(AdminCall call, AdministeredQueue queue, MessageBrowser browser) {
         AdminCall.Query query = call.query("limit", "valueBytes");
+        this.call = call;
         this.queue = queue;
         this.browser = browser;
         this.limit = (int) query.number("limit", DEFAULT_MESSAGES, 1, MOST_MESSAGES);
@@ -78,6 +85,9 @@ final class QueuePreview {
     }
 
     private Map<String, Object> row(Topic topic, BrowsedMessage message, StoredMessage stored) {
+        if (!call.allows(Operation.READ, ResourceType.TOPIC, message.address())) {
+            call.require(Operation.READ, ResourceType.QUEUE, queue.description().name());
+        }
         Map<String, Object> row = MessageRoutes.row(topic, message, valueBytes);
         Death death = queue.deathOf(stored);
         if (death != null) {

@@ -65,7 +65,8 @@ public final class QueueRoutes {
 
     private Object messages(AdminCall call) {
         return Map.of(
-                "messages", new QueuePreview(call, queue(call, Operation.READ), browser).rows());
+                "messages",
+                new QueuePreview(call, queue(call, Operation.DESCRIBE), browser).rows());
     }
 
     private Object replay(AdminCall call) {

@@ -66,6 +66,12 @@ final class ConsumeCommand extends BrokerCommand {
     private @Nullable String key;
 
     @Option(
+            names = "--contains",
+            paramLabel = "TEXT",
+            description = "Only messages with this text in key, value or headers.")
+    private @Nullable String contains;
+
+    @Option(
             names = {"-p", "--partition"},
             paramLabel = "N",
             description = "Only this partition.")
@@ -223,6 +229,7 @@ final class ConsumeCommand extends BrokerCommand {
         return "/messages?topic="
                 + encoded(topic)
                 + (key == null ? "" : "&key=" + encoded(key))
+                + (contains == null ? "" : "&contains=" + encoded(contains))
                 + (partition < 0 ? "" : "&partition=" + partition)
                 + (format == Format.TEXT ? "&valueBytes=" + MOST_SHOWN_BYTES : "");
     }

@@ -122,6 +122,8 @@
         <aws-sdk.version>2.54.2</aws-sdk.version>
         <hivemq-client.version>1.3.0</hivemq-client.version>
         <spring-rabbit.version>4.1.3</spring-rabbit.version>
+        <swagger-parser.version>2.1.36</swagger-parser.version>
+        <json-schema-validator.version>1.5.9</json-schema-validator.version>
         <pax-exam.version>4.14.0</pax-exam.version>
         <pax-url.version>2.6.17</pax-url.version>
         <jmh.version>1.37</jmh.version>
@@ -910,6 +912,23 @@
                 <groupId>org.springframework.amqp</groupId>
                 <artifactId>spring-rabbit</artifactId>
                 <version>${spring-rabbit.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.swagger.parser.v3</groupId>
+                <artifactId>swagger-parser-v3</artifactId>
+                <version>${swagger-parser.version}</version>
+                <exclusions>
+                    <!-- Tests run on the one that is shipped, which Jackson brings. -->
+                    <exclusion>
+                        <groupId>org.yaml</groupId>
+                        <artifactId>snakeyaml</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>com.networknt</groupId>
+                <artifactId>json-schema-validator</artifactId>
+                <version>${json-schema-validator.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.ops4j.pax.exam</groupId>

@@ -21,6 +21,8 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 
+import org.eclipse.paho.mqttv5.client.MqttClient;
+import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -169,6 +171,29 @@ class ClientsTest {
                 .isEqualTo(Mqtt5DisconnectReasonCode.ADMINISTRATIVE_ACTION);
         api.refused(404, "GET", "/sessions/held", "");
         assertThat(api.get("/messages?topic=once").path("messages")).hasSize(1);
+    }
+
+    @Test
+    void aClientOverWebSocketIsOneOfMqtt() throws Exception {
+        var browser =
+                new MqttClient(
+                        "ws://127.0.0.1:" + api.broker().port("admin") + "/mqtt",
+                        "browser",
+                        new MemoryPersistence());
+        try {
+            browser.connect();
+            browser.subscribe("pages/+", 2);
+            String path = only("mqtt", "browser");
+
+            assertThat(api.get(path).path("subscriptions"))
+                    .isEqualTo(json("[{'name': 'pages/+', 'detail': 'QoS 2'}]"));
+            api.call(200, "DELETE", path, "");
+
+            api.refused(404, "GET", path, "");
+        } finally {
+            browser.disconnectForcibly(0, 0, false);
+            browser.close(true);
+        }
     }
 
     @Test

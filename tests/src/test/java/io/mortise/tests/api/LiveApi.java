@@ -18,6 +18,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -35,19 +36,30 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
-/** A broker with every protocol, its HTTP API, its command line and real clients for it. */
+/**
+ * A broker with every protocol, its HTTP API, its command line and real clients for it. Every
+ * answer is held to the OpenAPI document.
+ */
 final class LiveApi implements AutoCloseable {
     static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** Every broker serves the same, and its schemas take a while to compile. */
+    private static final AtomicReference<@Nullable ApiContract> CONTRACT = new AtomicReference<>();
 
     private final Path data;
     private final EmbeddedBroker broker;
     private final HttpClient http = HttpClient.newHttpClient();
     private final String owner;
+    private final ApiContract contract;
+    private final Set<String> answered = ConcurrentHashMap.newKeySet();
 
     LiveApi(Path data, String... morePlugins) throws IOException, InterruptedException {
         List<String> plugins =
@@ -72,6 +84,18 @@ final class LiveApi implements AutoCloseable {
                                 """)
                         .start();
         this.owner = "Bearer " + Files.readString(data.resolve("admin.token")).trim();
+        ApiContract known = CONTRACT.get();
+        this.contract = known == null ? new ApiContract(unchecked("/openapi.json")) : known;
+        CONTRACT.set(contract);
+    }
+
+    ApiContract contract() {
+        return contract;
+    }
+
+    /** The operations that were answered with 200. */
+    Set<String> answered() {
+        return Set.copyOf(answered);
     }
 
     EmbeddedBroker broker() {
@@ -111,6 +135,26 @@ final class LiveApi implements AutoCloseable {
 
     private JsonNode send(
             String authorization, int status, String method, String path, byte[] body) {
+        try {
+            JsonNode answer = exchange(authorization, status, method, path, body);
+            String operation = contract.check(method, path, body, status, answer);
+            if (status == 200) {
+                answered.add(operation);
+            }
+            return answer;
+        } catch (IOException | InterruptedException failed) {
+            throw new AssertionError(method + " " + path, failed);
+        }
+    }
+
+    /** Asks, whatever the document says. */
+    JsonNode unchecked(String path) throws IOException, InterruptedException {
+        return exchange(owner, 200, "GET", path, new byte[0]);
+    }
+
+    private JsonNode exchange(
+            String authorization, int status, String method, String path, byte[] body)
+            throws IOException, InterruptedException {
         var request =
                 HttpRequest.newBuilder(
                                 URI.create(
@@ -123,16 +167,12 @@ final class LiveApi implements AutoCloseable {
         if (!authorization.isEmpty()) {
             request.header("Authorization", authorization);
         }
-        try {
-            HttpResponse<String> response =
-                    http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            assertThat(response.statusCode())
-                    .as("%s %s: %s", method, path, response.body())
-                    .isEqualTo(status);
-            return JSON.readTree(response.body());
-        } catch (IOException | InterruptedException failed) {
-            throw new AssertionError(method + " " + path, failed);
-        }
+        HttpResponse<String> response =
+                http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode())
+                .as("%s %s: %s", method, path, response.body())
+                .isEqualTo(status);
+        return JSON.readTree(response.body());
     }
 
     /** Asks until the answer is as wanted. */

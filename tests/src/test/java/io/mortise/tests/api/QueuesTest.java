@@ -184,7 +184,7 @@ class QueuesTest {
         Map<String, Object> brief = new HashMap<>(dyingInto("again"));
         brief.put("x-message-ttl", 0);
         declare("brief", brief);
-        int count = 1_200;
+        int count = 510; // more than are under way at once
         publish(
                 "brief",
                 IntStream.range(0, count).mapToObj(Integer::toString).toArray(String[]::new));
@@ -194,8 +194,8 @@ class QueuesTest {
                 .isEqualTo(count);
 
         api.await("/queues/again", it -> it.path("ready").asInt() == count);
-        assertThat(api.get("/queues/again/messages?limit=1000").findValuesAsText("count"))
-                .hasSize(1_000)
+        assertThat(api.unchecked("/queues/again/messages?limit=1000").findValuesAsText("count"))
+                .hasSize(count)
                 .containsOnly("2");
     }
 

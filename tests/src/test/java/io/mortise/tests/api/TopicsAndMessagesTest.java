@@ -44,7 +44,7 @@ class TopicsAndMessagesTest {
     }
 
     @Test
-    void topicsComeInPagesWithWhatTheyHold() {
+    void topicsComeInPagesWithWhatTheyHold() throws Exception {
         for (String name : List.of("Paged-a", "paged-b", "paged-c")) {
             api.post("/topics", "{'name': '" + name + "', 'partitions': 2}");
         }
@@ -65,7 +65,7 @@ class TopicsAndMessagesTest {
                         api.get("/messages?topic=paged-b").at("/messages/1/timestamp").asText());
         assertThat(column(rest.path("topics"), "name")).containsExactly("paged-c");
         assertThat(rest.path("next").isNull()).isTrue();
-        assertThat(column(api.get("/topics?_=17").path("topics"), "name"))
+        assertThat(column(api.unchecked("/topics?_=17").path("topics"), "name"))
                 .contains("Paged-a", "paged-c");
         assertThat(api.refused(400, "GET", "/topics?limit=0", "")).contains("from 1 to 10000");
     }
@@ -135,6 +135,8 @@ class TopicsAndMessagesTest {
         assertThat(column(api.get(search + "&key=a&limit=2").path("messages"), "value"))
                 .containsExactly("<né>", "in a header");
         assertThat(api.get("/messages?topic=found&contains=absent").path("messages")).isEmpty();
+        assertThat(api.command(0, "consume", "found", "--contains=hay", "--format=value"))
+                .isEqualTo("hay <n\n");
     }
 
     @Test

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,7 @@ public final class AdminRouter implements Administration {
         this.health = health;
         this.metrics = metrics;
         route("GET", "/health", Right.JUDGED_BY_HANDLER, _ -> health());
+        route("GET", "/openapi.json", Right.JUDGED_BY_HANDLER, _ -> OpenApiDocument.read());
         logins.addRoutes(this);
         audit.addRoutes(this);
     }
@@ -89,6 +91,14 @@ public final class AdminRouter implements Administration {
     public Registration mount(AdminResource resource) {
         resources.add(resource);
         return () -> resources.remove(resource);
+    }
+
+    /** All that is answered, each as method and pattern: {@code GET /api/v1/topics/{name}}. */
+    public List<String> operations() {
+        List<String> all = new ArrayList<>(List.of("POST " + AdminLogins.PATH));
+        routes.forEach(route -> all.add(route.method + " " + String.join("/", route.pattern)));
+        resources.forEach(resource -> all.addAll(resource.operations()));
+        return all;
     }
 
     @Override

@@ -37,28 +37,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The resource {@code /api/v1/plugins}, and {@code /api/v1/doctor}.
- *
- * <pre>
- * GET    /plugins                 all; under "offered" those that came with the broker and are not
- *                                 installed
- * GET    /plugins/ID              one
- * POST   /plugins                 installs the bundle in the body; ?upgrade=true replaces
- * POST   /plugins/verify          says what is wrong with the bundle in the body, and what it
- *                                 would change
- *        both: ?signature=BASE64  Ed25519 over the bundle, by one of the keys in conf/keys
- *              ?file=NAME         as the sender calls it, for messages
- *        /plugins: ?id=ID         no body, but the bundle of that plugin that came with the broker
- * POST   /plugins/ID/start, stop
- * DELETE /plugins/ID              uninstalls; ?force=true although it is needed
- * GET    /doctor                  what is wrong with plugins
- * </pre>
+ * {@code /api/v1/plugins} and {@code /api/v1/doctor}. No ordinary routes, since the control socket
+ * hands a bundle to {@link #upload} as it arrives.
  */
 public final class PluginRequests implements AdminResource {
     private static final Logger LOG = LoggerFactory.getLogger(PluginRequests.class);
     private static final String ROOT = "/api/v1/plugins";
     private static final String VERIFY = ROOT + "/verify";
+    private static final String ONE = ROOT + "/{id}";
     private static final String DOCTOR = "/api/v1/doctor";
+    private static final List<String> UPLOADS = List.of("POST " + ROOT, "POST " + VERIFY);
     private static final int FORBIDDEN = 403;
 
     /**
@@ -68,8 +56,26 @@ public final class PluginRequests implements AdminResource {
 
     private final PluginHost host;
 
+    /** By method and pattern; all but the uploads. */
+    private final Map<String, Answer> answers = new LinkedHashMap<>();
+
+    private interface Answer {
+        Object to(CallerRights rights, String id, boolean force);
+    }
+
     public PluginRequests(PluginHost host) {
         this.host = host;
+        answers.put("GET " + DOCTOR, (_, _, _) -> Map.of("findings", host.doctor()));
+        answers.put("GET " + ROOT, (rights, _, _) -> list(rights));
+        answers.put("GET " + ONE, (_, id, _) -> row(host.status(id)));
+        answers.put("DELETE " + ONE, (_, id, force) -> row(host.uninstall(id, force)));
+        answers.put("POST " + ONE + "/start", (_, id, _) -> row(host.start(id)));
+        answers.put("POST " + ONE + "/stop", (_, id, _) -> row(host.stop(id)));
+    }
+
+    @Override
+    public List<String> operations() {
+        return Stream.concat(answers.keySet().stream(), UPLOADS.stream()).toList();
     }
 
     @Override
@@ -125,7 +131,7 @@ public final class PluginRequests implements AdminResource {
 
     /** Whether the body is a bundle, to be handed to {@link #upload}. */
     boolean streams(String method, String path) {
-        return method.equals("POST") && (path.equals(ROOT) || path.equals(VERIFY));
+        return UPLOADS.contains(method + " " + path);
     }
 
     /** Takes a bundle as it arrives; blocks. */
@@ -203,26 +209,20 @@ public final class PluginRequests implements AdminResource {
     }
 
     private Object answer(CallerRights rights, String method, String path, boolean force) {
-        if (path.equals(DOCTOR) && method.equals("GET")) {
-            return Map.of("findings", host.doctor());
-        }
         String[] names = names(path);
-        String what = method + " " + (names.length > 2 ? names[2] : "") + names.length;
-        return switch (what) {
-            case "GET 1" ->
-                    Map.of(
-                            "plugins",
-                            visible(rights).map(this::row).toList(),
-                            "offered",
-                            host.offered());
-            case "GET 2" -> row(host.status(names[1]));
-            case "DELETE 2" -> row(host.uninstall(names[1], force));
-            case "POST start3" -> row(host.start(names[1]));
-            case "POST stop3" -> row(host.stop(names[1]));
-            default ->
-                    throw new RefusedException(
-                            Reason.UNKNOWN_RESOURCE, method + " " + path + " is nothing known");
-        };
+        String id = names.length > 1 ? names[1] : "";
+        String pattern = names.length > 1 ? ONE + path.substring((ROOT + "/" + id).length()) : path;
+        Answer answer = answers.get(method + " " + pattern);
+        if (answer == null) {
+            throw new RefusedException(
+                    Reason.UNKNOWN_RESOURCE, method + " " + path + " is nothing known");
+        }
+        return answer.to(rights, id, force);
+    }
+
+    private Object list(CallerRights rights) {
+        return Map.of(
+                "plugins", visible(rights).map(this::row).toList(), "offered", host.offered());
     }
 
     private Stream<PluginStatus> visible(CallerRights rights) {

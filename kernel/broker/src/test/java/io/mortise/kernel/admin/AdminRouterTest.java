@@ -327,6 +327,11 @@ final class AdminRouterTest {
                 router.mount(
                         new AdminResource() {
                             @Override
+                            public List<String> operations() {
+                                return List.of();
+                            }
+
+                            @Override
                             public boolean owns(String path) {
                                 return path.startsWith("/api/v1/mine");
                             }

@@ -1,0 +1,1758 @@
+# Copyright 2026 the Mortise authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# Served as GET /api/v1/openapi.json. OpenApiTest holds it to the routes, and the tests beside it hold every answer to it.
+openapi: '3.1.0'
+info:
+  title: Mortise
+  version: '1'
+  description: The administration of a Mortise broker. Lists hold what the caller may describe. Later releases may add members to answers; a member of a request that the broker does not know is refused.
+  license: {name: Apache-2.0, identifier: Apache-2.0}
+servers: [{url: /api/v1}]
+security: [{bearer: []}, {basic: []}]
+tags:
+  - {name: topics, description: Topics and their configs}
+  - {name: messages, description: 'What is in a topic, whichever protocol it came by'}
+  - {name: clients, description: 'Connections of every protocol, and MQTT sessions that outlive them'}
+  - {name: groups, description: Kafka's consumer groups}
+  - {name: queues, description: AMQP's queues and their dead letters}
+  - {name: connectors, description: Connectors to other systems}
+  - {name: plugins, description: Plugins come and go while the broker runs}
+  - {name: access, description: 'Logins, users, rules and the audit log'}
+  - {name: broker, description: The broker as a whole}
+paths:
+
+  /topics:
+    get:
+      operationId: listTopics
+      tags: [topics]
+      summary: List topics
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: 'Rows of a page; without it, all'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [topics, next]
+                properties: {topics: {type: array, items: {$ref: '#/components/schemas/Topic'}}, next: {$ref: '#/components/schemas/Next'}}
+        default: {$ref: '#/components/responses/Refused'}
+    post:
+      operationId: createTopic
+      tags: [topics]
+      summary: Create a topic
+      description: Needs `create` on the topic.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties: {name: {type: string}, partitions: {type: integer}, configs: {$ref: '#/components/schemas/Settings'}}
+              additionalProperties: false
+      responses:
+        '200': {$ref: '#/components/responses/TopicDetails'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /topics/{name}:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getTopic
+      tags: [topics]
+      summary: Show a topic
+      description: Needs `describe` on the topic.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {$ref: '#/components/responses/TopicDetails'}
+        default: {$ref: '#/components/responses/Refused'}
+    patch:
+      operationId: alterTopic
+      tags: [topics]
+      summary: Add partitions, change configs
+      description: Needs `alter` for partitions, `alter_configs` for configs.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties: {partitions: {type: integer, description: The new total}, configs: {$ref: '#/components/schemas/Settings'}}
+              additionalProperties: false
+      responses:
+        '200': {$ref: '#/components/responses/TopicDetails'}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: deleteTopic
+      tags: [topics]
+      summary: Delete a topic and its messages
+      description: Needs `delete` on the topic.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /configs:
+    get:
+      operationId: listConfigs
+      tags: [topics]
+      summary: List the configs that a topic may have
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [configs]
+                properties:
+                  configs:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, type, defaultValue, doc]
+                      properties: {name: {type: string}, type: {type: string}, defaultValue: {type: string}, doc: {type: string}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /messages:
+    get:
+      operationId: readMessages
+      tags: [messages]
+      summary: Read messages
+      description: Needs `read` on the topic; messages that the caller may not read are left out.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - name: topic
+          in: query
+          required: true
+          schema: {type: string}
+          description: A topic, or an MQTT topic or filter whose first level is one
+        - {name: key, in: query, schema: {type: string}, description: Only records with this whole key}
+        - name: contains
+          in: query
+          schema: {type: string}
+          description: Only messages with this text, in this case, in key, value or headers
+        - {name: partition, in: query, schema: {type: integer, minimum: 0}}
+        - name: from
+          in: query
+          schema: {type: string}
+          description: start, end, an offset, a time (2026-12-19T18:00:00Z) or a `next`; without it, the newest
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 100}}
+        - name: bytes
+          in: query
+          schema: {type: integer, minimum: 1, maximum: 8388608, default: 1048576}
+          description: Of all values; one message comes whatever its size
+        - {$ref: '#/components/parameters/valueBytes'}
+        - name: wait
+          in: query
+          schema: {type: integer, minimum: 0, maximum: 30, default: 0}
+          description: With `from`, seconds to wait for a message
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [topic, messages, next, end, partial]
+                properties:
+                  topic: {type: string}
+                  messages: {type: array, items: {$ref: '#/components/schemas/Message'}, description: Oldest first}
+                  next: {type: string, description: The `from` to go on with}
+                  end: {type: boolean, description: Whether nothing was left}
+                  partial: {type: boolean, description: 'Without `from`: whether the search gave up before the start of the topic'}
+            text/event-stream:
+              schema:
+                type: string
+                description: 'Each event has such an answer as `data` and its `next` as `id`; a refusal is `event: error`'
+        default: {$ref: '#/components/responses/Refused'}
+    post:
+      operationId: publishMessages
+      tags: [messages]
+      summary: Publish one message or a list
+      description: Answers when all are as durable as their topics ask. Needs `write` on the topic.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {oneOf: [{$ref: '#/components/schemas/NewMessage'}, {type: array, items: {$ref: '#/components/schemas/NewMessage'}}]}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [messages]
+                properties:
+                  messages:
+                    type: array
+                    items:
+                      type: object
+                      required: [topic, partition, offset]
+                      properties:
+                        topic: {type: string}
+                        partition: {type: integer}
+                        offset: {type: integer, format: int64, description: '-1 for a topic that begins with $, which is not stored'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /clients:
+    get:
+      operationId: listClients
+      tags: [clients]
+      summary: List who is connected
+      description: '`search` also looks at address and user. Needs `describe` on the cluster resource `broker`.'
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+        - {name: protocol, in: query, schema: {type: string}, description: 'Such as mqtt, kafka, amqp'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [clients, next]
+                properties:
+                  clients: {type: array, items: {$ref: '#/components/schemas/Client'}}
+                  next: {$ref: '#/components/schemas/Next'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /clients/{id}:
+    parameters: [{$ref: '#/components/parameters/id'}]
+    get:
+      operationId: getClient
+      tags: [clients]
+      summary: Show what a client does
+      description: Needs `describe` on the cluster resource `broker`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: '#/components/schemas/Client'}
+                  - type: object
+                    required: [subscriptions, inFlight, will, details]
+                    properties:
+                      subscriptions:
+                        type: array
+                        items:
+                          type: object
+                          required: [name, detail]
+                          properties:
+                            name: {type: string, description: 'A filter, queue, topic or group'}
+                            detail: {type: string, description: For people}
+                      inFlight: {type: integer, description: Sent and not acknowledged}
+                      will: {oneOf: [{$ref: '#/components/schemas/Will'}, {type: 'null'}]}
+                      details: {$ref: '#/components/schemas/Texts', description: For people}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: closeClient
+      tags: [clients]
+      summary: Close a connection
+      description: 'As if it had broken: a will is published, a session is kept, unacknowledged messages go back. Needs `delete` on the cluster resource `clients`.'
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /sessions:
+    get:
+      operationId: listSessions
+      tags: [clients]
+      summary: List sessions
+      description: Needs `describe` on the cluster resource `broker`.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [sessions, next]
+                properties:
+                  sessions:
+                    type: array
+                    items:
+                      allOf:
+                        - {$ref: '#/components/schemas/Session'}
+                        - {type: object, required: [subscriptions], properties: {subscriptions: {type: integer}}}
+                  next: {$ref: '#/components/schemas/Next'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /sessions/{name}:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getSession
+      tags: [clients]
+      summary: Show the session of a client id
+      description: Needs `describe` on the cluster resource `broker`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: '#/components/schemas/Session'}
+                  - type: object
+                    required: [subscriptions, will, inFlightMessages]
+                    properties:
+                      subscriptions: {type: array, items: {type: string}}
+                      will: {oneOf: [{$ref: '#/components/schemas/Will'}, {type: 'null'}]}
+                      inFlightMessages:
+                        type: array
+                        items:
+                          type: object
+                          description: 'Without a place: a retained message, or one of a shared subscription'
+                          required: [packetId, qos, state, topic, partition, offset]
+                          properties:
+                            packetId: {type: integer}
+                            qos: {type: integer}
+                            state: {type: string, enum: [reserved, sent, received]}
+                            topic: {type: [string, 'null']}
+                            partition: {type: [integer, 'null']}
+                            offset: {type: [integer, 'null'], format: int64}
+                        description: At most 1000
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: deleteSession
+      tags: [clients]
+      summary: Delete a session
+      description: Its client is closed, and a will that waits is published. Needs `delete` on the cluster resource `clients`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /groups:
+    get:
+      operationId: listGroups
+      tags: [groups]
+      summary: List groups
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [groups, next]
+                properties:
+                  groups:
+                    type: array
+                    items:
+                      allOf:
+                        - {$ref: '#/components/schemas/Group'}
+                        - {type: object, required: [members], properties: {members: {type: integer}}}
+                  next: {$ref: '#/components/schemas/Next'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /groups/{name}:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getGroup
+      tags: [groups]
+      summary: Show a group
+      description: Needs `describe` on the group.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: '#/components/schemas/Group'}
+                  - type: object
+                    required: [members, positions]
+                    properties:
+                      members:
+                        type: array
+                        items: {type: object, required: [name, address], properties: {name: {type: string}, address: {type: string}}}
+                      positions:
+                        type: array
+                        items:
+                          type: object
+                          required: [topic, partition, offset, end, lag]
+                          properties:
+                            topic: {type: string}
+                            partition: {type: integer}
+                            offset: {type: integer, format: int64}
+                            end: {type: integer, format: int64, description: '-1 if the partition is not served'}
+                            lag: {type: integer, format: int64}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: deleteGroup
+      tags: [groups]
+      summary: Delete a group
+      description: Refused with 409 while it has members. Needs `delete` on the group.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /groups/{name}/reset:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: resetGroup
+      tags: [groups]
+      summary: Move a group's positions
+      description: Refused with 409 while it has members, unless it is a preview. A target outside the log becomes its start or end. Needs `read` on the group and the topics.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [to]
+              properties:
+                to: {type: string, enum: [earliest, latest, time, offset]}
+                timestamp: {type: [integer, 'null'], format: int64, description: With `time`; milliseconds since 1970}
+                offset: {type: [integer, 'null'], format: int64, description: With `offset`}
+                topic: {type: [string, 'null'], description: 'Without it, wherever the group has a position'}
+                partition: {type: [integer, 'null']}
+                preview: {type: boolean, description: Change nothing}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [positions]
+                properties:
+                  positions:
+                    type: array
+                    items:
+                      type: object
+                      required: [topic, partition, from, to, lag]
+                      properties:
+                        topic: {type: string}
+                        partition: {type: integer}
+                        from: {type: [integer, 'null'], format: int64, description: 'Null: it had none'}
+                        to: {type: integer, format: int64}
+                        lag: {type: integer, format: int64, description: Afterwards}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /queues:
+    get:
+      operationId: listQueues
+      tags: [queues]
+      summary: List queues
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [queues, next]
+                properties: {queues: {type: array, items: {$ref: '#/components/schemas/Queue'}}, next: {$ref: '#/components/schemas/Next'}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /queues/{name}:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getQueue
+      tags: [queues]
+      summary: Show a queue
+      description: Needs `describe` on the queue.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: '#/components/schemas/Queue'}
+                  - type: object
+                    required: [filters, details]
+                    properties:
+                      filters: {type: array, items: {type: string}, description: The addresses that it reads}
+                      details: {$ref: '#/components/schemas/Texts', description: For people}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /queues/{name}/messages:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: peekQueue
+      tags: [queues]
+      summary: Look at the first ready messages
+      description: Takes none and counts as no delivery. Ends after 8 MB of values. Needs `read` on the queue, or `describe` on it and `read` on the topics of the messages.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - {$ref: '#/components/parameters/valueBytes'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [messages]
+                properties:
+                  messages:
+                    type: array
+                    items:
+                      allOf:
+                        - {$ref: '#/components/schemas/Message'}
+                        - type: object
+                          properties:
+                            death:
+                              type: object
+                              description: Of a dead letter, its last death
+                              required: [reason, queue, count, time]
+                              properties:
+                                reason: {type: string, enum: [rejected, expired, maxlen, delivery_limit]}
+                                queue: {type: string}
+                                count: {type: integer, format: int64}
+                                time: {type: integer, format: int64, description: Milliseconds since 1970}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /queues/{name}/replay:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: replayQueue
+      tags: [queues]
+      summary: Send the dead letters in a queue back to where they died
+      description: A letter leaves once its copy is durable. Needs `read` on this queue, `write` on those.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties: {limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Without it, all'}}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [replayed, skipped, skippedBecause]
+                properties:
+                  replayed: {type: integer, format: int64}
+                  skipped: {type: integer, format: int64, description: Left where they are}
+                  skippedBecause:
+                    type: object
+                    additionalProperties: {type: integer, format: int64}
+                    description: How many for each reason
+        default: {$ref: '#/components/responses/Refused'}
+
+  /queues/{name}/purge:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: purgeQueue
+      tags: [queues]
+      summary: Drop the ready messages
+      description: Needs `read` on the queue.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200':
+          description: OK
+          content: {application/json: {schema: {type: object, required: [purged], properties: {purged: {type: integer, format: int64}}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors:
+    get:
+      operationId: listConnectors
+      tags: [connectors]
+      summary: List connectors
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [connectors]
+                properties: {connectors: {type: array, items: {$ref: '#/components/schemas/Connector'}}}
+        default: {$ref: '#/components/responses/Refused'}
+    post:
+      operationId: createConnector
+      tags: [connectors]
+      summary: Create a connector
+      description: Needs `create` on the connector, `read` on the topics of a sink, `write` on those of a source.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NewConnector'}}}}
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/validate:
+    post:
+      operationId: validateConnector
+      tags: [connectors]
+      summary: Check settings, and create nothing
+      description: Needs `create` on the connector, `read` on the topics of a sink, `write` on those of a source.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NewConnector'}}}}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [valid, errors]
+                properties:
+                  valid: {type: boolean}
+                  errors:
+                    type: array
+                    items: {type: object, required: [setting, message], properties: {setting: {type: string}, message: {type: string}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/test:
+    post:
+      operationId: testNewConnector
+      tags: [connectors]
+      summary: Reach the other system within 30 s, and create nothing
+      description: Needs `create` on the connector, `read` on the topics of a sink, `write` on those of a source.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NewConnector'}}}}
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorTest'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getConnector
+      tags: [connectors]
+      summary: Show a connector
+      description: Needs `describe` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+    patch:
+      operationId: alterConnector
+      tags: [connectors]
+      summary: Change topics or settings
+      description: A secret that is sent as *** stays as it is. Needs `alter` on the connector.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties: {topics: {type: array, items: {type: string}}, settings: {$ref: '#/components/schemas/Settings'}}
+              additionalProperties: false
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: deleteConnector
+      tags: [connectors]
+      summary: Delete a connector
+      description: Needs `delete` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/pause:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: pauseConnector
+      tags: [connectors]
+      summary: Pause a connector
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/resume:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: resumeConnector
+      tags: [connectors]
+      summary: Resume a connector
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/restart:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: restartConnector
+      tags: [connectors]
+      summary: Restart all its tasks
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/replay:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: replayConnector
+      tags: [connectors]
+      summary: Try again what it rejected and kept
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/tasks/{task}/restart:
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/task'}]
+    post:
+      operationId: restartConnectorTask
+      tags: [connectors]
+      summary: Restart one task
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/Connector'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/test:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: testConnector
+      tags: [connectors]
+      summary: Reach its other system within 30 s
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorTest'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/positions:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getConnectorPositions
+      tags: [connectors]
+      summary: Show where it goes on
+      description: Needs `describe` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorPositions'}
+        default: {$ref: '#/components/responses/Refused'}
+    patch:
+      operationId: moveConnectorPositions
+      tags: [connectors]
+      summary: Move positions while it is paused
+      description: Needs `alter` on the connector.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [positions]
+              properties: {positions: {$ref: '#/components/schemas/Settings'}}
+              additionalProperties: false
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorPositions'}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: resetConnectorPositions
+      tags: [connectors]
+      summary: Move all back to the start while it is paused
+      description: Needs `alter` on the connector.
+      responses:
+        '200': {$ref: '#/components/responses/ConnectorPositions'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connector-plugins:
+    get:
+      operationId: listConnectorTypes
+      tags: [connectors]
+      summary: List the connectors that plugins offer
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [connectorPlugins]
+                properties: {connectorPlugins: {type: array, items: {$ref: '#/components/schemas/ConnectorType'}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connector-plugins/{name}:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getConnectorType
+      tags: [connectors]
+      summary: Show the settings of one
+      description: Needs `describe` on the plugin.
+      parameters: [{name: type, in: query, schema: {type: string}, description: Which of its connectors}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: '#/components/schemas/ConnectorType'}
+                  - type: object
+                    required: [schema]
+                    properties:
+                      schema:
+                        type: object
+                        additionalProperties: true
+                        description: JSON Schema; x-order, x-group and x-depends-on are for forms
+        default: {$ref: '#/components/responses/Refused'}
+
+  /plugins:
+    get:
+      operationId: listPlugins
+      tags: [plugins]
+      summary: List plugins
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [plugins, offered]
+                properties:
+                  plugins: {type: array, items: {$ref: '#/components/schemas/Plugin'}}
+                  offered: {type: array, items: {type: string}, description: Ids of those that came with the broker and are not installed}
+        default: {$ref: '#/components/responses/Refused'}
+    post:
+      operationId: installPlugin
+      tags: [plugins]
+      summary: Install or upgrade a plugin
+      description: Needs `create` on the plugin `*`, or on its id for one that came with the broker.
+      parameters:
+        - {$ref: '#/components/parameters/bundleId'}
+        - {$ref: '#/components/parameters/signature'}
+        - {$ref: '#/components/parameters/file'}
+        - {name: upgrade, in: query, schema: {type: boolean}, description: Replace the installed version}
+      requestBody: {description: The bundle, content: {application/octet-stream: {}}}
+      responses:
+        '200': {$ref: '#/components/responses/Plugin'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /plugins/verify:
+    post:
+      operationId: verifyPlugin
+      tags: [plugins]
+      summary: Say what is wrong with a bundle, and what it would change
+      description: Needs `create` on the plugin `*`, or on its id for one that came with the broker.
+      parameters:
+        - {$ref: '#/components/parameters/bundleId'}
+        - {$ref: '#/components/parameters/signature'}
+        - {$ref: '#/components/parameters/file'}
+      requestBody: {description: The bundle, content: {application/octet-stream: {}}}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [faults, plan]
+                properties:
+                  faults: {type: array, items: {type: string}}
+                  signer: {type: [string, 'null']}
+                  plan: {oneOf: [{$ref: '#/components/schemas/PluginPlan'}, {type: 'null'}]}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /plugins/{id}:
+    parameters: [{$ref: '#/components/parameters/id'}]
+    get:
+      operationId: getPlugin
+      tags: [plugins]
+      summary: Show a plugin
+      description: Needs `describe` on the plugin.
+      responses:
+        '200': {$ref: '#/components/responses/Plugin'}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: uninstallPlugin
+      tags: [plugins]
+      summary: Uninstall a plugin
+      description: Needs `delete` on the plugin.
+      parameters: [{name: force, in: query, schema: {type: boolean}, description: Although it is needed}]
+      responses:
+        '200': {$ref: '#/components/responses/Plugin'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /plugins/{id}/start:
+    parameters: [{$ref: '#/components/parameters/id'}]
+    post:
+      operationId: startPlugin
+      tags: [plugins]
+      summary: Start a plugin
+      description: Needs `alter` on the plugin.
+      responses:
+        '200': {$ref: '#/components/responses/Plugin'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /plugins/{id}/stop:
+    parameters: [{$ref: '#/components/parameters/id'}]
+    post:
+      operationId: stopPlugin
+      tags: [plugins]
+      summary: Stop a plugin, over restarts too
+      description: Needs `alter` on the plugin.
+      responses:
+        '200': {$ref: '#/components/responses/Plugin'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /doctor:
+    get:
+      operationId: examinePlugins
+      tags: [plugins]
+      summary: Say what is wrong with plugins
+      description: Needs `alter` on the cluster resource `broker`.
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json: {schema: {type: object, required: [findings], properties: {findings: {type: array, items: {type: string}}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /login:
+    post:
+      operationId: logIn
+      tags: [access]
+      summary: Begin a session
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: The `token` of a link, or `user` and `password`
+              properties: {token: {type: string}, user: {type: string}, password: {type: string, format: password}}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: '#/components/schemas/Identity'}
+                  - type: object
+                    required: [session]
+                    properties: {session: {type: string, description: The bearer token of further requests}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /logout:
+    post:
+      operationId: logOut
+      tags: [access]
+      summary: End the request's session
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /me:
+    get:
+      operationId: getIdentity
+      tags: [access]
+      summary: Say who the caller is
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/Identity'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /login-links:
+    post:
+      operationId: createLoginLink
+      tags: [access]
+      summary: Make a link that logs in once as the owner
+      description: Needs the admin token.
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [token, url, expires]
+                properties:
+                  token: {type: string}
+                  url: {type: string}
+                  expires: {type: integer, format: int64, description: Milliseconds since 1970}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /users:
+    get:
+      operationId: listUsers
+      tags: [access]
+      summary: List users
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [users, open]
+                properties:
+                  users:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, role]
+                      properties:
+                        name: {type: string}
+                        role:
+                          type: [string, 'null']
+                          enum: [reader, operator, administrator, null]
+                          description: 'Null: only rules of its own'
+                  open: {type: boolean, description: 'No user or rule yet, so every client may do everything'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /users/{name}:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    put:
+      operationId: putUser
+      tags: [access]
+      summary: Create a user, or change its password or role
+      description: Needs `create` or `alter` on the user.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: One of `password`, `credential` and `generate`; or `role` alone
+              properties:
+                password: {type: string, format: password}
+                credential: {type: string, description: As an authenticator encoded it}
+                generate: {type: boolean}
+                role: {type: [string, 'null'], enum: [reader, operator, administrator, null], description: 'Null: only rules of its own'}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [name, first]
+                properties:
+                  name: {type: string}
+                  secret: {type: string, description: With `generate`; never shown again}
+                  first: {type: boolean, description: Whether every client could do everything until now}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: deleteUser
+      tags: [access]
+      summary: Remove a user
+      description: Needs `delete` on the user.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /rules:
+    get:
+      operationId: listRules
+      tags: [access]
+      summary: List rules
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, required: [rules], properties: {rules: {type: array, items: {$ref: '#/components/schemas/Rule'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+    post:
+      operationId: addRule
+      tags: [access]
+      summary: Add a rule
+      description: Needs `alter` on its user.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: Words are those of Rule, in any case
+              required: [principal, pattern]
+              properties:
+                effect: {type: string, default: allow}
+                principal: {type: string, description: 'User:NAME, or User:*'}
+                host: {type: string, default: '*'}
+                resource: {type: string, default: topic, description: '`all` makes one rule for each kind that clients use'}
+                patternType: {type: string}
+                pattern: {type: string}
+                operation: {type: string, default: all}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                oneOf:
+                  - allOf:
+                      - {$ref: '#/components/schemas/Rule'}
+                      - type: object
+                        required: [first]
+                        properties: {first: {type: boolean, description: Whether every client could do everything until now}}
+                  - type: object
+                    required: [rules, first]
+                    properties:
+                      rules: {type: array, items: {$ref: '#/components/schemas/Rule'}}
+                      first: {type: boolean, description: Whether every client could do everything until now}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /rules/check:
+    get:
+      operationId: checkRules
+      tags: [access]
+      summary: Say whether a user may do something
+      description: Needs `describe` on the user.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {name: user, in: query, schema: {type: string}, description: 'Without it, an anonymous client'}
+        - {name: operation, in: query, required: true, schema: {type: string}}
+        - {name: resource, in: query, schema: {type: string, default: topic}}
+        - {name: name, in: query, required: true, schema: {type: string}}
+        - {name: host, in: query, schema: {type: string, default: '127.0.0.1'}}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [allowed, reason, rules]
+                properties:
+                  allowed: {type: boolean}
+                  reason: {type: string}
+                  rules: {type: array, items: {$ref: '#/components/schemas/Rule'}, description: Those that decide}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /rules/{id}:
+    parameters: [{$ref: '#/components/parameters/id'}]
+    delete:
+      operationId: deleteRule
+      tags: [access]
+      summary: Remove a rule
+      description: Needs `alter` on its user.
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /audit:
+    get:
+      operationId: readAudit
+      tags: [access]
+      summary: Read who changed what
+      description: Needs `describe` on the cluster resource `audit`.
+      parameters:
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - {name: before, in: query, schema: {type: string}}
+        - {name: from, in: query, schema: {type: string}}
+        - {name: user, in: query, schema: {type: string}}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [events, older, next]
+                properties:
+                  events: {type: array, items: {$ref: '#/components/schemas/AuditEvent'}, description: Newest first}
+                  older: {type: [string, 'null'], description: The `before` of the next page}
+                  next: {type: string, description: The `from` to go on with}
+            text/event-stream:
+              schema:
+                type: string
+                description: 'Each event has such an answer as `data` and its `next` as `id`; a refusal is `event: error`'
+        default: {$ref: '#/components/responses/Refused'}
+
+  /cluster:
+    get:
+      operationId: getCluster
+      tags: [broker]
+      summary: Say which broker this is
+      description: Needs `describe` on the cluster resource `broker`.
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [version, clusterId, node, nodes, metadata, topics, users, rules, connectors]
+                properties:
+                  version: {type: string}
+                  clusterId: {type: string}
+                  node: {$ref: '#/components/schemas/Node'}
+                  nodes: {type: array, items: {$ref: '#/components/schemas/Node'}}
+                  metadata:
+                    type: object
+                    required: [carrier, version]
+                    properties: {carrier: {type: string}, version: {type: integer, format: int64}}
+                  topics: {type: integer}
+                  users: {type: integer}
+                  rules: {type: integer}
+                  connectors: {type: integer}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /health:
+    get:
+      operationId: getHealth
+      tags: [broker]
+      summary: Say whether it serves
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [live, ready, waitingFor, degraded]
+                properties:
+                  live: {type: boolean}
+                  ready: {type: boolean}
+                  waitingFor: {type: array, items: {type: string}}
+                  degraded: {type: array, items: {type: string}, description: What an operator must mend}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /statistics:
+    get:
+      operationId: readStatistics
+      tags: [broker]
+      summary: Read rates and sizes of the last hour
+      description: Needs `describe` on the cluster resource `broker`.
+      parameters:
+        - {name: seconds, in: query, schema: {type: integer, minimum: 1, maximum: 3600, default: 3600}}
+        - {name: from, in: query, schema: {type: integer, format: int64}}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [intervalMillis, next, samples]
+                properties:
+                  intervalMillis: {type: integer, format: int64}
+                  next: {type: integer, format: int64, description: The `from` to go on with}
+                  samples: {type: array, items: {$ref: '#/components/schemas/Sample'}, description: Oldest first}
+            text/event-stream:
+              schema:
+                type: string
+                description: 'Each event has such an answer as `data` and its `next` as `id`; a refusal is `event: error`'
+        default: {$ref: '#/components/responses/Refused'}
+
+  /storage:
+    get:
+      operationId: getStorage
+      tags: [broker]
+      summary: List storage engines and log directories
+      description: Needs `describe` on the cluster resource `broker`.
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [engines, directories]
+                properties:
+                  engines:
+                    type: array
+                    items:
+                      type: object
+                      required: [engine, durabilities, logs, checkable]
+                      properties:
+                        engine: {type: string}
+                        durabilities: {type: array, items: {type: string}}
+                        logs: {type: integer}
+                        checkable: {type: boolean}
+                  directories:
+                    type: array
+                    items:
+                      type: object
+                      required: [directory, id, online, reason, partitions]
+                      properties:
+                        directory: {type: string}
+                        id: {type: [string, 'null']}
+                        online: {type: boolean}
+                        reason: {type: [string, 'null'], description: Why it is offline}
+                        partitions: {type: integer}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /storage/{engine}/check:
+    parameters: [{$ref: '#/components/parameters/engine'}]
+    post:
+      operationId: checkStorage
+      tags: [broker]
+      summary: Read back all that an engine keeps
+      description: Needs `alter` on the cluster resource `broker`.
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [engine, logs, bytes, problems, unchecked]
+                properties:
+                  engine: {type: string}
+                  logs: {type: integer}
+                  bytes: {type: integer, format: int64}
+                  problems:
+                    type: array
+                    items:
+                      type: object
+                      required: [topic, partition, directory, file, fromOffset, toOffset, problem, remedy]
+                      properties:
+                        topic: {type: [string, 'null']}
+                        partition: {type: [integer, 'null']}
+                        directory: {type: string}
+                        file: {type: string}
+                        fromOffset: {type: integer, format: int64, description: '-1: unknown'}
+                        toOffset: {type: integer, format: int64, description: One past the last}
+                        problem: {type: string}
+                        remedy: {type: string}
+                  unchecked:
+                    type: array
+                    items: {type: object, required: [directory, why], properties: {directory: {type: string}, why: {type: string}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /backups:
+    post:
+      operationId: createBackup
+      tags: [broker]
+      summary: Write a backup; answers when it is complete
+      description: Needs `alter` on the cluster resource `broker`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [file]
+              properties: {file: {type: string, description: An absolute path on the broker's machine that does not exist}}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [file, clusterId, logs, batches, bytes, leftOut]
+                properties:
+                  file: {type: string}
+                  clusterId: {type: string}
+                  logs: {type: integer}
+                  batches: {type: integer, format: int64}
+                  bytes: {type: integer, format: int64}
+                  leftOut: {type: array, items: {type: string}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /openapi.json:
+    get:
+      operationId: getOpenApi
+      tags: [broker]
+      summary: This document
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {type: object, additionalProperties: true}}}}
+        default: {$ref: '#/components/responses/Refused'}
+components:
+  securitySchemes:
+    bearer: {type: http, scheme: bearer, description: 'The admin token, the session of a login, or a JSON Web Token'}
+    basic: {type: http, scheme: basic}
+  parameters:
+    tenant: {name: tenant, in: query, schema: {type: string, default: default}}
+    limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}, description: Rows of a page}
+    after: {name: after, in: query, schema: {type: string}, description: The `next` of the page before}
+    search: {name: search, in: query, schema: {type: string}, description: 'A part of the name, in any case'}
+    valueBytes: {name: valueBytes, in: query, schema: {type: integer, minimum: 0}, description: Longer values are cut to this length}
+    bundleId:
+      name: id
+      in: query
+      schema: {type: string}
+      description: Instead of a body, the bundle of this plugin that came with the broker
+    signature: {name: signature, in: query, schema: {type: string}, description: 'Ed25519 over the bundle, in Base64'}
+    file: {name: file, in: query, schema: {type: string}, description: What messages call the bundle}
+    name: {name: name, in: path, required: true, schema: {type: string}}
+    id: {name: id, in: path, required: true, schema: {type: string}}
+    task: {name: task, in: path, required: true, schema: {type: integer, minimum: 0}}
+    engine: {name: engine, in: path, required: true, schema: {type: string}}
+  responses:
+    Done: {description: Done, content: {application/json: {schema: {type: object}}}}
+    Refused:
+      description: '400 correct the request, 401 log in, 403 no rule allows it, 404 no such thing, 409 exists or is in use, 413 too large, 500 an operator must act, 503 try again'
+      content: {application/json: {schema: {$ref: '#/components/schemas/Refusal'}}}
+    TopicDetails: {description: The topic, content: {application/json: {schema: {$ref: '#/components/schemas/TopicDetails'}}}}
+    Connector: {description: The connector, content: {application/json: {schema: {$ref: '#/components/schemas/Connector'}}}}
+    ConnectorPositions:
+      description: Its positions, by partition
+      content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorPositions'}}}
+    ConnectorTest: {description: What came of it, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTest'}}}}
+    Plugin: {description: The plugin, content: {application/json: {schema: {$ref: '#/components/schemas/Plugin'}}}}
+  schemas:
+    Refusal:
+      type: object
+      required: [reason, message]
+      properties:
+        reason: {type: string, description: 'A fixed word, such as NOT_AUTHORIZED or UNKNOWN_TOPIC; later releases may add some'}
+        message: {type: string, description: For people}
+    Next: {type: [string, 'null'], description: The `after` of the next page; null on the last}
+    Texts: {type: object, additionalProperties: {type: string}}
+    Settings:
+      type: object
+      additionalProperties: {type: [string, number, boolean, array, 'null']}
+      description: A list is joined by commas. Null means the default
+    Identity:
+      type: object
+      required: [user, tenant, role, owner, expires]
+      properties:
+        user: {type: string}
+        tenant: {type: string}
+        role: {type: [string, 'null'], enum: [reader, operator, administrator, null], description: 'Null: only rules of its own'}
+        owner: {type: boolean, description: 'Whether it is the owner of the data directory, who may do everything'}
+        expires: {type: [integer, 'null'], format: int64, description: When the session ends if it is not used; milliseconds since 1970}
+    Topic:
+      type: object
+      required: [name, id, partitions, durability, internal, autoCreated, messages, bytes, lastTimestamp]
+      properties:
+        name: {type: string}
+        id: {type: string}
+        partitions: {type: integer}
+        durability: {type: string, enum: [NONE, MEMORY, OS, DISK]}
+        internal: {type: boolean}
+        autoCreated: {type: boolean}
+        configs: {$ref: '#/components/schemas/Texts', description: Those set on the topic; needs `describe_configs`}
+        messages: {type: integer, format: int64, description: Offsets from start to end; a compacted topic holds fewer}
+        bytes: {type: integer, format: int64}
+        lastTimestamp: {type: [integer, 'null'], format: int64, description: Greatest timestamp of a record; milliseconds since 1970}
+    TopicDetails:
+      allOf:
+        - {$ref: '#/components/schemas/Topic'}
+        - type: object
+          required: [partitionDetails, names]
+          properties:
+            configsInForce: {$ref: '#/components/schemas/Texts'}
+            partitionDetails: {type: array, items: {$ref: '#/components/schemas/Partition'}}
+            names:
+              type: object
+              additionalProperties: {$ref: '#/components/schemas/Texts'}
+              description: 'What the clients of each running protocol call it. mqtt: publish, filter; kafka: topic; amqp: exchange, routingKey, bindingKey'
+    Partition:
+      type: object
+      description: Offsets, size and generations only while it is served
+      required: [partition, leader, server, shard, leaderEpoch, serving]
+      properties:
+        partition: {type: integer}
+        leader: {type: integer}
+        server: {type: integer}
+        shard: {type: integer}
+        leaderEpoch: {type: integer}
+        serving: {type: boolean}
+        logStartOffset: {type: integer, format: int64}
+        highWatermark: {type: integer, format: int64}
+        logEndOffset: {type: integer, format: int64}
+        sizeBytes: {type: integer, format: int64}
+        generations:
+          type: array
+          items:
+            type: object
+            required: [number, engine, startOffset, endOffset, sizeInBytes]
+            properties:
+              number: {type: integer}
+              engine: {type: string}
+              startOffset: {type: integer, format: int64}
+              endOffset: {type: integer, format: int64}
+              sizeInBytes: {type: integer, format: int64}
+    Header:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
+        value: {type: [string, 'null']}
+        valueBase64: {type: string, contentEncoding: base64, description: 'Instead of `value`, if it is not UTF-8'}
+    Message:
+      type: object
+      required: [topic, partition, offset, timestamp, address, valueBytes, headers, retained, qos]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        offset: {type: integer, format: int64}
+        timestamp: {type: integer, format: int64, description: Milliseconds since 1970}
+        address: {type: string, description: Its MQTT topic}
+        key: {type: [string, 'null']}
+        keyBase64: {type: string, contentEncoding: base64, description: 'Instead of `key`, if it is not UTF-8'}
+        value: {type: [string, 'null']}
+        valueBase64: {type: string, contentEncoding: base64, description: 'Instead of `value`, if it is not UTF-8'}
+        valueBytes: {type: integer, description: Length before it was cut}
+        headers: {type: array, items: {$ref: '#/components/schemas/Header'}}
+        retained: {type: boolean}
+        qos: {type: integer, minimum: 0, maximum: 2, description: '1 for protocols that have none'}
+        expirySeconds: {type: integer, format: int64}
+    NewMessage:
+      type: object
+      description: Needs `value`, which may be null, or `valueBase64`
+      required: [topic]
+      properties:
+        topic: {type: string, description: 'A topic, or an MQTT topic'}
+        key: {type: [string, 'null']}
+        keyBase64: {type: string, contentEncoding: base64}
+        partition: {type: integer}
+        value: {type: [string, 'null']}
+        valueBase64: {type: string, contentEncoding: base64}
+        headers: {type: array, items: {$ref: '#/components/schemas/Header'}}
+        qos: {type: integer, minimum: 0, maximum: 2, description: Default 1. With 0 the answer does not wait for the disk}
+        retain: {type: boolean}
+        expirySeconds: {type: integer, format: int64, minimum: 0, maximum: 4294967295}
+      additionalProperties: false
+    Client:
+      type: object
+      required: [id, name, protocol, listener, address, user, tls, since]
+      properties:
+        id: {type: string, description: Of the connection}
+        name: {type: string, description: Client id or connection name; may be empty}
+        protocol: {type: string}
+        listener: {type: string}
+        address: {type: string}
+        user: {type: [string, 'null'], description: 'Null: anonymous'}
+        tls: {type: boolean}
+        since: {type: integer, format: int64, description: Milliseconds since 1970}
+    Will:
+      type: object
+      description: Its value only for who may read its topic
+      required: [topic, valueBytes, qos, retain, delaySeconds]
+      properties:
+        topic: {type: string}
+        value: {type: string}
+        valueBase64: {type: string, contentEncoding: base64}
+        valueBytes: {type: integer}
+        qos: {type: integer}
+        retain: {type: boolean}
+        delaySeconds: {type: integer, format: int64}
+    Session:
+      type: object
+      required: [clientId, user, connected, disconnectedSince, expirySeconds, inFlight, behind]
+      properties:
+        clientId: {type: string}
+        user: {type: [string, 'null'], description: 'Null: anonymous'}
+        connected: {type: boolean}
+        disconnectedSince: {type: [integer, 'null'], format: int64, description: Milliseconds since 1970}
+        expirySeconds: {type: [integer, 'null'], format: int64, description: 'Null: kept for ever'}
+        inFlight: {type: integer, description: Sent and not acknowledged}
+        behind: {type: integer, format: int64, description: Records of its topics that it has yet to look at}
+    Group:
+      type: object
+      required: [name, state, lag]
+      properties:
+        name: {type: string}
+        state: {type: string, description: 'As Kafka calls it: Stable, Empty, ...'}
+        lag: {type: integer, format: int64, description: Over the partitions where it has a position}
+    Queue:
+      type: object
+      required: [name, durable, ready, unacknowledged, delayed, dead, consumers, oldest]
+      properties:
+        name: {type: string}
+        durable: {type: boolean}
+        ready: {type: integer, format: int64}
+        unacknowledged: {type: integer, format: int64}
+        delayed: {type: integer, format: int64}
+        dead: {type: integer, format: int64, description: Not handed to its dead letter exchange yet}
+        consumers: {type: integer}
+        oldest:
+          type: integer
+          format: int64
+          description: When the first ready message was published, -1 for none; milliseconds since 1970
+    Rule:
+      type: object
+      required: [id, effect, principal, host, resource, patternType, pattern, operation]
+      properties:
+        id: {type: string}
+        effect: {type: string, enum: [ALLOW, DENY]}
+        principal: {type: string}
+        host: {type: string}
+        resource: {type: string, enum: [TOPIC, GROUP, TRANSACTION, QUEUE, EXCHANGE, CONNECTOR, PLUGIN, USER, CLUSTER]}
+        patternType: {type: string, enum: [LITERAL, PREFIX, FILTER, REGEX]}
+        pattern: {type: string}
+        operation:
+          type: string
+          enum: [READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, CONFIGURE, ALL]
+    ConnectorState:
+      type: object
+      required: [state, attempts, lastError, written, rejected, lastRejected, lag]
+      properties:
+        state: {type: string, enum: [UNASSIGNED, PAUSED, RUNNING, RETRYING, FAILED]}
+        attempts: {type: integer, description: Starts since the last success}
+        lastError: {type: string, description: Empty if there was none}
+        written: {type: integer, format: int64}
+        rejected: {type: integer, format: int64}
+        lastRejected: {type: array, items: {type: string}}
+        lag:
+          type: array
+          items:
+            type: object
+            required: [topic, partition, position, lag]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              position: {type: integer, format: int64}
+              lag: {type: integer, format: int64}
+    Connector:
+      type: object
+      required: [name, plugin, topics, settings, paused, status]
+      properties:
+        name: {type: string}
+        plugin: {type: string}
+        topics: {type: array, items: {type: string}}
+        settings: {$ref: '#/components/schemas/Texts', description: Secrets are shown as ***}
+        paused: {type: boolean}
+        status:
+          allOf:
+            - {$ref: '#/components/schemas/ConnectorState'}
+            - type: object
+              required: [tasks]
+              properties:
+                tasks:
+                  type: array
+                  items:
+                    allOf:
+                      - {$ref: '#/components/schemas/ConnectorState'}
+                      - {type: object, required: [task], properties: {task: {type: integer}}}
+    NewConnector:
+      type: object
+      required: [name, plugin]
+      properties:
+        name: {type: string, pattern: '^[a-zA-Z0-9._-]{1,100}$'}
+        plugin: {type: string}
+        topics: {type: array, items: {type: string}}
+        settings: {$ref: '#/components/schemas/Settings'}
+        paused: {type: boolean}
+      additionalProperties: false
+    ConnectorTest: {type: object, required: [ok, message], properties: {ok: {type: boolean}, message: {type: string, description: Why not}}}
+    ConnectorPositions: {type: object, required: [positions], properties: {positions: {$ref: '#/components/schemas/Texts'}}}
+    ConnectorType:
+      type: object
+      required: [plugin, type, direction, description, guarantee]
+      properties:
+        plugin: {type: string}
+        type: {type: string}
+        direction: {type: string, enum: [sink, source]}
+        description: {type: string}
+        guarantee: {type: string, enum: [EXACTLY_ONCE, AT_LEAST_ONCE, AT_MOST_ONCE]}
+    Plugin:
+      type: object
+      required: [id, kind, version, state, licence, capabilities, bundle, shipped, signer, reason, note]
+      properties:
+        id: {type: string}
+        kind: {type: string, enum: [storage, auth, connector, protocol, admin]}
+        version: {type: string}
+        state: {type: string, enum: [INSTALLED, ACTIVE, STOPPED, FAILED]}
+        licence: {type: string}
+        capabilities: {type: array, items: {type: string}}
+        bundle: {type: string}
+        shipped: {type: boolean, description: Whether it came with the broker}
+        signer: {type: [string, 'null'], description: Name of the trusted key}
+        reason: {type: [string, 'null'], description: Why it does not run}
+        note: {type: [string, 'null']}
+    PluginPlan:
+      type: object
+      required: [action, id, kind, version, installedVersion, licence, capabilities, newCapabilities, listeners, upgrade, usedBy]
+      properties:
+        action: {type: string, enum: [install, upgrade, downgrade, same]}
+        id: {type: string}
+        kind: {type: string}
+        version: {type: string}
+        installedVersion: {type: [string, 'null']}
+        licence: {type: string}
+        capabilities: {type: array, items: {type: string}}
+        newCapabilities: {type: array, items: {type: string}, description: Those that the installed version lacks}
+        listeners: {type: array, items: {type: string}}
+        upgrade: {type: string, enum: [live, restart], description: When it takes effect}
+        usedBy: {type: array, items: {type: string}, description: What needs the installed version now}
+    Node:
+      type: object
+      required: [id, endpoints]
+      properties:
+        id: {type: integer}
+        endpoints:
+          type: array
+          items:
+            type: object
+            required: [listener, host, port]
+            properties: {listener: {type: string}, host: {type: string}, port: {type: integer}}
+    Sample:
+      type: object
+      required: [time, protocols, topics, sessions, retained, queuedMessages, appendedBytes, heapBytes, cpu]
+      properties:
+        time: {type: integer, format: int64, description: Milliseconds since 1970}
+        protocols:
+          type: object
+          additionalProperties:
+            type: object
+            description: Messages and bytes per second
+            required: [connections, messagesIn, messagesOut, bytesIn, bytesOut]
+            properties:
+              connections: {type: integer, format: int64}
+              messagesIn: {type: number}
+              messagesOut: {type: number}
+              bytesIn: {type: number}
+              bytesOut: {type: number}
+        topics: {type: integer, format: int64}
+        sessions: {type: integer, format: int64}
+        retained: {type: integer, format: int64}
+        queuedMessages: {type: integer, format: int64}
+        appendedBytes: {type: number, description: Per second}
+        heapBytes: {type: integer, format: int64}
+        cpu: {type: number, description: In cores}
+    AuditEvent:
+      type: object
+      required: [id, time, user, owner, tenant, address, protocol, method, path, query, details, status]
+      properties:
+        id: {type: integer, format: int64}
+        time: {type: integer, format: int64, description: Milliseconds since 1970}
+        user: {type: string}
+        owner: {type: boolean}
+        tenant: {type: string}
+        address: {type: string}
+        protocol: {type: string, description: How the request came}
+        method: {type: string}
+        path: {type: string}
+        query: {$ref: '#/components/schemas/Texts'}
+        details: {type: [object, 'null'], additionalProperties: true, description: 'The body, without secrets and payloads'}
+        status: {type: integer}

@@ -1,0 +1,270 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.api;
+
+import static io.mortise.tests.api.LiveApi.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.rabbitmq.client.Connection;
+
+import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.plugin.TestBundle;
+import io.swagger.v3.oas.models.SpecVersion;
+import io.swagger.v3.parser.OpenAPIV3Parser;
+import io.swagger.v3.parser.core.models.SwaggerParseResult;
+
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The OpenAPI document is valid, has the router's routes, and describes what each answers. */
+@Timeout(180)
+class OpenApiTest {
+    private static final String SINK =
+            """
+            package made;
+            import io.mortise.spi.connector.*;
+            import java.util.*;
+            public class Sink implements ConnectorProvider, SinkConnector, SinkTask {
+                public List<Connector> connectors() { return List.of(this); }
+                public String name() { return "nowhere"; }
+                public String description() { return "Drops what it gets."; }
+                public List<Setting> settings() { return List.of(); }
+                public void test(TaskContext context) {}
+                public Guarantee guarantee(Settings settings) { return Guarantee.AT_LEAST_ONCE; }
+                public SinkTask task(TaskContext context) { return this; }
+                public Map<SinkPartition, Long> start(List<SinkPartition> all) { return Map.of(); }
+                public void put(List<SinkRecord> records, Rejections rejections) {}
+                public void stop() {}
+                public void close() {}
+            }
+            """;
+
+    @TempDir private static Path folder;
+    private static LiveApi api;
+
+    @BeforeAll
+    static void start() throws Exception {
+        api = new LiveApi(folder.resolve("data"), "admin-console");
+    }
+
+    @AfterAll
+    static void stop() {
+        api.close();
+    }
+
+    @Test
+    void aParserOfOpenApiFindsNoFault() {
+        SwaggerParseResult parsed =
+                new OpenAPIV3Parser().readContents(api.get("/openapi.json").toString());
+
+        assertThat(parsed.getMessages()).isEmpty();
+        assertThat(parsed.getOpenAPI().getSpecVersion()).isEqualTo(SpecVersion.V31);
+    }
+
+    @Test
+    void itHasEveryRouteAndNoOther() {
+        List<String> routes = ((AdminRouter) api.broker().administration()).operations();
+
+        assertThat(api.contract().operations())
+                .containsExactlyInAnyOrderElementsOf(
+                        routes.stream().map(it -> it.replace("/api/v1", "")).toList());
+    }
+
+    @Test
+    void theCheckNoticesWhatIsMissingWrongOrNotDocumented() {
+        for (String answer : List.of("{}", "{'purged': 'one'}", "{'purged': 1, 'more': 1}")) {
+            assertThatThrownBy(
+                            () ->
+                                    api.contract()
+                                            .check(
+                                                    "POST",
+                                                    "/queues/a/purge",
+                                                    new byte[0],
+                                                    200,
+                                                    json(answer)))
+                    .isInstanceOf(AssertionError.class)
+                    .hasMessageContaining("Expecting empty");
+        }
+    }
+
+    @Test
+    void everyOperationAnswersAsItIsDescribed() throws Exception {
+        topics();
+        clientsAndSessions();
+        groups();
+        queues();
+        pluginsAndConnectors();
+        theBroker();
+        access(); // last: from then on clients must log in
+
+        assertThat(api.answered()).containsExactlyInAnyOrderElementsOf(api.contract().operations());
+    }
+
+    private static void topics() {
+        api.post("/topics", "{'name': 'gone', 'configs': {'retention.ms': 1000}}");
+        api.call(
+                200,
+                "PATCH",
+                "/topics/gone",
+                "{'partitions': 9, 'configs': {'retention.ms': null}}");
+        api.call(200, "DELETE", "/topics/gone", "");
+        api.post(
+                "/messages",
+                "{'topic': 'a/b', 'valueBase64': '/w==', 'retain': true, 'expirySeconds': 600,"
+                        + " 'headers': [{'name': 'h', 'valueBase64': '/w=='}]}");
+        api.post("/messages", "[{'topic': 'a', 'keyBase64': '/w==', 'value': null}]");
+        getAll("/topics", "/topics/a", "/configs", "/messages?topic=a&from=start");
+    }
+
+    private static void clientsAndSessions() {
+        Mqtt5BlockingClient device = api.mqtt("pump").buildBlocking();
+        device.connectWith().noSessionExpiry().send();
+        device.subscribeWith().topicFilter("a/#").send();
+        String client = "/clients/" + api.get("/clients?search=pump").at("/clients/0/id").asText();
+        getAll(client, "/sessions", "/sessions/pump");
+        api.call(200, "DELETE", client, "");
+        api.call(200, "DELETE", "/sessions/pump", "");
+    }
+
+    private static void groups() {
+        try (var consumer = api.kafka("readers", "classic")) {
+            consumer.commitSync(Map.of(new TopicPartition("a", 0), new OffsetAndMetadata(0)));
+        }
+        getAll("/groups", "/groups/readers");
+        api.post("/groups/readers/reset", "{'to': 'latest'}");
+        api.call(200, "DELETE", "/groups/readers", "");
+    }
+
+    private static void queues() throws Exception {
+        try (Connection connection = api.amqp("worker")) {
+            connection.createChannel().queueDeclare("..", true, false, false, null);
+        }
+        api.post("/messages", "{'topic': 'amq.default/..', 'value': 'x'}");
+        getAll("/queues", "/queues/=..", "/queues/=../messages");
+        api.post("/queues/=../replay", "{'limit': 1}");
+        api.post("/queues/=../purge", "");
+    }
+
+    private static void pluginsAndConnectors() throws Exception {
+        api.get("/doctor"); // before a plugin has stopped, or it searches the heap
+        byte[] installed = sink("1.10.0").source("made.Sink", SINK).bytes();
+        assertThat(plan(installed).path("action").asText()).isEqualTo("install");
+        api.upload(200, "/plugins?file=sink.jar", installed);
+        getAll(
+                "/plugins",
+                "/plugins/sink",
+                "/connector-plugins",
+                "/connector-plugins/sink?type=nowhere");
+
+        String body =
+                "{'name': 'c', 'plugin': 'sink', 'topics': ['a'], 'settings': {'tasks.max': 1}}";
+        api.post("/connectors/validate", body.replace(": 1", ": 'none'"));
+        api.post("/connectors/test", body);
+        api.post("/connectors", body);
+        api.await("/connectors/c", it -> !it.at("/status/lag").isEmpty());
+        api.call(
+                200,
+                "PATCH",
+                "/connectors/c",
+                "{'settings': {'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name':"
+                        + " 'rejected'}}");
+        for (String action : List.of("test", "restart", "tasks/0/restart", "pause")) {
+            api.post("/connectors/c/" + action, "");
+        }
+        api.await("/connectors/c", it -> it.at("/status/state").asText().equals("PAUSED"));
+        api.call(200, "PATCH", "/connectors/c/positions", "{'positions': {'a-0': '0'}}");
+        getAll("/connectors", "/connectors/c/positions");
+        api.call(200, "DELETE", "/connectors/c/positions", "");
+        api.post("/connectors/c/resume", "");
+        api.post("/connectors/c/replay", "");
+
+        plansBeside(installed);
+        api.call(200, "DELETE", "/connectors/c", "");
+        api.post("/plugins/sink/stop", "");
+        api.post("/plugins/sink/start", "");
+
+        api.call(200, "DELETE", "/plugins/sink", "");
+    }
+
+    /** What other bundles would change while version 1.10.0 runs a connector. */
+    private static void plansBeside(byte[] installed) throws Exception {
+        byte[] newer =
+                sink("2.0.0")
+                        .upgrade("restart")
+                        .descriptor(
+                                it ->
+                                        it.replaceFirst(
+                                                "\\{", "{\"capabilities\": [\"access-control\"],"))
+                        .bytes();
+        assertThat(plan(newer))
+                .isEqualTo(
+                        json(
+                                """
+                                {'action': 'upgrade', 'id': 'sink', 'kind': 'connector', 'version': '2.0.0',
+                                 'installedVersion': '1.10.0', 'licence': 'Apache-2.0', 'listeners': [],
+                                 'capabilities': ['access-control'], 'newCapabilities': ['access-control'],
+                                 'upgrade': 'restart', 'usedBy': ['connector \\u0027c\\u0027']}\
+                                """));
+        assertThat(plan(installed).path("action").asText()).isEqualTo("same");
+        assertThat(plan(sink("1.9.0").bytes()).path("action").asText()).isEqualTo("downgrade");
+        assertThat(plan("no jar".getBytes(UTF_8)).isNull()).isTrue();
+        assertThat(api.get("/plugins/sink").path("version").asText()).isEqualTo("1.10.0");
+    }
+
+    /** Without its class, which a plan does not need. */
+    private static TestBundle sink(String version) {
+        return TestBundle.of("sink")
+                .version(version)
+                .kind("connector", "io.mortise.spi.connector.ConnectorProvider")
+                .spiRange("[0.2,0.3)")
+                .imports("io.mortise.spi.connector")
+                .provider("made.Sink");
+    }
+
+    private static JsonNode plan(byte[] bundle) {
+        return api.upload(200, "/plugins/verify", bundle).path("plan");
+    }
+
+    private static void theBroker() {
+        getAll("/cluster", "/health", "/statistics?seconds=60", "/storage", "/openapi.json");
+        api.post("/storage/segment/check", "");
+        api.post("/backups", "{'file': '" + folder.resolve("backup") + "'}");
+    }
+
+    private static void access() {
+        String token = api.post("/login-links", "").path("token").asText();
+        String session =
+                "Bearer "
+                        + api.call("", 200, "POST", "/login", "{'token': '" + token + "'}")
+                                .path("session")
+                                .asText();
+        api.call(session, 200, "GET", "/me", "");
+        api.call(session, 200, "POST", "/logout", "");
+        api.call(session, 401, "GET", "/me", "");
+        api.call(200, "PUT", "/users/ann", "{'generate': true, 'role': 'reader'}");
+        api.post("/rules", "{'principal': 'User:bob', 'resource': 'all', 'pattern': '*'}");
+        JsonNode rule = api.post("/rules", "{'principal': 'User:bob', 'pattern': 'a'}");
+        getAll("/me", "/users", "/rules", "/rules/check?user=ann&operation=read&name=a", "/audit");
+        api.call(200, "DELETE", "/rules/" + rule.path("id").asText(), "");
+        api.call(200, "DELETE", "/users/ann", "");
+    }
+
+    private static void getAll(String... paths) {
+        List.of(paths).forEach(api::get);
+    }
+}

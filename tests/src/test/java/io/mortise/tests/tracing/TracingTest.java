@@ -361,10 +361,11 @@ final class TracingTest {
 
     @Test
     void aStopExportsWhatIsLeft() throws Exception {
+        awaitEarlierSpans(); // the exporter has its connection
         String trace = newTrace();
         publishAlone(context(trace));
         restart(usual());
 
-        assertThat(collector.of(trace)).hasSize(1);
+        assertThat(collector.await(trace, 1)).hasSize(1);
     }
 }

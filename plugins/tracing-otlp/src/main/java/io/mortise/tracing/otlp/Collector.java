@@ -29,6 +29,7 @@ final class Collector implements AutoCloseable {
     private final OtlpSettings settings;
     private final OtlpHttpSpanExporter exporter;
     private boolean failing;
+    private volatile boolean closed;
 
     Collector(OtlpSettings settings) {
         if (EXPORTERS_LOG.getLevel() == null) {
@@ -52,7 +53,7 @@ final class Collector implements AutoCloseable {
         boolean taken = result.isSuccess();
         if (taken && failing) {
             LOG.info("Spans reach {} again", settings.endpoint());
-        } else if (!taken && !failing) {
+        } else if (!taken && !failing && !closed) {
             LOG.warn(
                     "Spans are dropped until {} takes them: {}{}",
                     settings.endpoint(),
@@ -79,6 +80,7 @@ final class Collector implements AutoCloseable {
     /** Breaks off an export that is under way. */
     @Override
     public void close() {
+        closed = true;
         exporter.shutdown().join(2, TimeUnit.SECONDS);
     }
 }

@@ -16,18 +16,23 @@ import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.resources.ResourceBuilder;
+import io.opentelemetry.sdk.trace.ReadWriteSpan;
 import io.opentelemetry.sdk.trace.ReadableSpan;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.SpanProcessor;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The broker's spans in the words of OpenTelemetry's conventions for messaging. Any thread. */
+/**
+ * The broker's spans in the words of OpenTelemetry's conventions for messaging. Not thread-safe.
+ */
 final class SpanMapping {
     private static final TextMapGetter<Headers> HEADERS =
             new TextMapGetter<>() {
@@ -48,6 +53,7 @@ final class SpanMapping {
 
     private record Headers(@Nullable String parent, @Nullable String state) {}
 
+    private final List<SpanData> ended = new ArrayList<>();
     private final Tracer tracer;
     private final Clock clock;
 
@@ -58,17 +64,21 @@ final class SpanMapping {
             resource.put("service.version", version);
         }
         resourceAttributes.forEach(resource::put);
-        // It has no processor, so no thread and nothing to close; spans were sampled before.
+        // It has no thread and nothing to close; spans were sampled before.
         this.tracer =
                 SdkTracerProvider.builder()
                         .setResource(resource.build())
                         .setSampler(Sampler.alwaysOn())
+                        .addSpanProcessor(new Gathering())
                         .build()
                         .get("io.mortise");
         this.clock = clock;
     }
 
-    /** The context that these headers name; without a span if they are absent or malformed. */
+    /**
+     * The context that these headers name; without a span if they are absent or malformed. Any
+     * thread.
+     */
     static Context context(@Nullable String traceparent, @Nullable String tracestate) {
         return W3CTraceContextPropagator.getInstance()
                 .extract(Context.root(), new Headers(traceparent, tracestate), HEADERS);
@@ -77,10 +87,13 @@ final class SpanMapping {
     List<SpanData> map(List<MessageSpan> spans) {
         // The broker's wall clock has milliseconds only: a span would begin before its parent.
         long toEpoch = io.opentelemetry.sdk.common.Clock.getDefault().now() - clock.nanoTime();
-        return spans.stream().map(it -> map(it, toEpoch)).toList();
+        spans.forEach(it -> make(it, toEpoch));
+        List<SpanData> made = List.copyOf(ended);
+        ended.clear();
+        return made;
     }
 
-    private SpanData map(MessageSpan told, long toEpochNanos) {
+    private void make(MessageSpan told, long toEpochNanos) {
         TracedMessage message = told.message();
         boolean publish = told.kind() == Kind.PUBLISH;
         String operation = publish ? "publish" : "deliver";
@@ -109,7 +122,6 @@ final class SpanMapping {
             span.setStatus(StatusCode.ERROR, refusal.message());
         }
         span.end(told.endNanos() + toEpochNanos, TimeUnit.NANOSECONDS);
-        return ((ReadableSpan) span).toSpanData();
     }
 
     private static void describe(TracedMessage message, Span span) {
@@ -127,6 +139,29 @@ final class SpanMapping {
         }
         if (message.offset() >= 0) {
             span.setAttribute("messaging.kafka.offset", message.offset());
+        }
+    }
+
+    /** Keeps what has ended for {@link #map}. */
+    private final class Gathering implements SpanProcessor {
+        @Override
+        public boolean isStartRequired() {
+            return false;
+        }
+
+        @Override
+        public void onStart(Context parent, ReadWriteSpan span) {
+            // not required
+        }
+
+        @Override
+        public boolean isEndRequired() {
+            return true;
+        }
+
+        @Override
+        public void onEnd(ReadableSpan span) {
+            ended.add(span.toSpanData());
         }
     }
 }

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -37,7 +36,6 @@ public final class DiskFileLayer implements FileLayer {
                     StandardOpenOption.CREATE_NEW);
 
     private final Path root;
-    private volatile @Nullable FileStore store;
     private final FileAttribute<?>[] attributes;
 
     /** Uses {@code root}, which is made, durably, if it is absent. */
@@ -142,22 +140,23 @@ public final class DiskFileLayer implements FileLayer {
 
     /** Size of the file system. */
     public long totalBytes() throws IOException {
-        return store().getTotalSpace();
+        return checked(root.toFile().getTotalSpace());
     }
 
     @Override
     public long usableBytes() throws IOException {
-        return store().getUsableSpace();
+        return checked(root.toFile().getUsableSpace());
     }
 
-    /** Finding it reads the list of all mounts; what it tells is always of now. */
-    private FileStore store() throws IOException {
-        FileStore known = store;
-        if (known == null) {
-            known = Files.getFileStore(root);
-            store = known;
+    /**
+     * {@code File} says 0 for any failure. {@code FileStore} would say why, but needs the directory
+     * in the list of mounts, where it is not in a chroot.
+     */
+    private long checked(long bytes) throws IOException {
+        if (bytes == 0) {
+            root.getFileSystem().provider().checkAccess(root);
         }
-        return known;
+        return bytes;
     }
 
     @Override

@@ -54,6 +54,7 @@ import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.kernel.security.AccessRules;
+import io.mortise.kernel.security.AdministratorImport;
 import io.mortise.kernel.security.BrokerAccessControl;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.ListenerGuard;
@@ -397,6 +398,7 @@ final class BrokerLifecycle implements AutoCloseable {
                     new UsersImport(users, new AccessRules(metadata), chain).run(options.users());
             LOG.info("{} users came from users.yaml", added);
         }
+        AdministratorImport.run(options.conf(), metadata, chain, random);
         refuseUnsafeListeners();
     }
 

@@ -3,11 +3,14 @@
 package io.mortise.kernel.config;
 
 import io.mortise.kernel.runtime.WholeFile;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.AccessRule;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -38,8 +41,20 @@ public record FirstAdministrator(String name, @Nullable String password) {
         if (name.isEmpty() && password.isEmpty()) {
             return null;
         }
-        return new FirstAdministrator(
-                name.isEmpty() ? "admin" : name, password.isEmpty() ? null : password);
+        var administrator =
+                new FirstAdministrator(
+                        name.isEmpty() ? "admin" : name, password.isEmpty() ? null : password);
+        try {
+            administrator.rules();
+        } catch (IllegalArgumentException wrong) {
+            throw new ConfigException(USER + ": " + wrong.getMessage());
+        }
+        return administrator;
+    }
+
+    /** The rules of its role. */
+    public List<AccessRule> rules() {
+        return Role.ADMINISTRATOR.rules(TenantId.DEFAULT, name);
     }
 
     private static String read(String file) throws ConfigException {

@@ -179,6 +179,8 @@ final class EnvironmentTest {
                 .hasMessageContaining("both set");
         assertThatThrownBy(() -> with(inFile + ".absent").administrator())
                 .hasMessageStartingWith("MORTISE_ADMIN_PASSWORD_FILE: there is no file");
+        assertThatThrownBy(() -> with("MORTISE_ADMIN_USER=*").administrator())
+                .hasMessageStartingWith("MORTISE_ADMIN_USER: ");
         Files.writeString(secret, "\n");
         assertThatThrownBy(() -> with(inFile).administrator()).hasMessageEndingWith("is empty");
     }

@@ -89,6 +89,14 @@ final class ControlClient {
         try {
             return SocketChannel.open(UnixDomainSocketAddress.of(socket));
         } catch (IOException unreachable) {
+            if (Files.exists(socket)
+                    ? !Files.isWritable(socket)
+                    : Files.isDirectory(data) && !Files.isExecutable(data)) {
+                throw CommandFailure.refused(
+                        "no permission to reach the broker on "
+                                + data.toAbsolutePath().normalize()
+                                + ": use sudo, or be the user that owns this directory");
+            }
             throw CommandFailure.refused(
                     "no broker runs on "
                             + data.toAbsolutePath().normalize()

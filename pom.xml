@@ -132,14 +132,20 @@
         <bnd.version>7.3.0</bnd.version>
         <build-helper.version>3.6.1</build-helper.version>
         <exec-maven.version>3.6.2</exec-maven.version>
+        <cyclonedx.version>2.9.1</cyclonedx.version>
+        <jdeb.version>1.14</jdeb.version>
+        <jib.version>3.4.6</jib.version>
         <maven-antrun.version>3.1.0</maven-antrun.version>
         <maven-archetype.version>3.4.1</maven-archetype.version>
         <maven-assembly.version>3.8.0</maven-assembly.version>
         <maven-clean.version>3.4.1</maven-clean.version>
         <maven-compiler.version>3.16.0</maven-compiler.version>
         <maven-dependency.version>3.11.0</maven-dependency.version>
+        <maven-deploy.version>3.1.4</maven-deploy.version>
         <maven-jar.version>3.5.1</maven-jar.version>
+        <maven-javadoc.version>3.12.0</maven-javadoc.version>
         <maven-resources.version>3.5.0</maven-resources.version>
+        <maven-source.version>3.3.1</maven-source.version>
         <maven-surefire.version>3.6.1</maven-surefire.version>
         <maven-toolchains.version>3.3.0</maven-toolchains.version>
         <license.version>2.7.0</license.version>
@@ -1224,6 +1230,72 @@
             <properties>
                 <mortise.test.logging>-Djava.util.logging.config.file=${mortise.root}/.ci/test-logging.properties</mortise.test.logging>
             </properties>
+        </profile>
+        <profile>
+            <!-- What ./mortise package adds for Maven Central. -->
+            <id>mortise-release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-source-plugin</artifactId>
+                        <version>${maven-source.version}</version>
+                        <executions>
+                            <execution>
+                                <goals>
+                                    <goal>jar-no-fork</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-javadoc-plugin</artifactId>
+                        <version>${maven-javadoc.version}</version>
+                        <configuration>
+                            <doclint>none</doclint>
+                            <quiet>true</quiet>
+                            <notimestamp>true</notimestamp>
+                            <detectOfflineLinks>false</detectOfflineLinks>
+                            <!-- The fonts are 4 MB in each jar. -->
+                            <additionalOptions>--no-fonts</additionalOptions>
+                            <additionalJOptions>-J-XX:TieredStopAtLevel=1,-J-XX:+UseSerialGC</additionalJOptions>
+                        </configuration>
+                        <executions>
+                            <execution>
+                                <goals>
+                                    <goal>jar</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.cyclonedx</groupId>
+                        <artifactId>cyclonedx-maven-plugin</artifactId>
+                        <version>${cyclonedx.version}</version>
+                        <inherited>false</inherited>
+                        <configuration>
+                            <projectType>application</projectType>
+                            <outputFormat>json</outputFormat>
+                            <includeProvidedScope>false</includeProvidedScope>
+                            <excludeArtifactId>mortise-connector-testing</excludeArtifactId>
+                        </configuration>
+                        <executions>
+                            <execution>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>makeAggregateBom</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-deploy-plugin</artifactId>
+                        <version>${maven-deploy.version}</version>
+                    </plugin>
+                </plugins>
+            </build>
         </profile>
         <profile>
             <id>errorprone</id>

@@ -15,6 +15,7 @@
 
     <artifactId>mortise-cli</artifactId>
     <name>Mortise command line</name>
+    <description>The command line of a Mortise broker.</description>
 
     <dependencies>
         <dependency>

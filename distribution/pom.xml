@@ -346,7 +346,6 @@
                     <finalName>mortise-${project.version}</finalName>
                     <appendAssemblyId>false</appendAssemblyId>
                     <attach>false</attach>
-                    <tarLongFileMode>posix</tarLongFileMode>
                 </configuration>
                 <executions>
                     <execution>
@@ -358,18 +357,6 @@
                         <configuration>
                             <descriptors>
                                 <descriptor>src/main/assembly/directory.xml</descriptor>
-                            </descriptors>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <id>tar</id>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>single</goal>
-                        </goals>
-                        <configuration>
-                            <descriptors>
-                                <descriptor>src/main/assembly/tar.xml</descriptor>
                             </descriptors>
                         </configuration>
                     </execution>

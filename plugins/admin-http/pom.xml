@@ -15,6 +15,7 @@
 
     <artifactId>mortise-admin-http</artifactId>
     <name>Mortise admin: HTTP</name>
+    <description>The administration API of a broker over HTTP.</description>
 
     <dependencies>
         <dependency>

@@ -15,4 +15,5 @@
 
     <artifactId>mortise-auth-builtin</artifactId>
     <name>Mortise auth: built-in users and rules</name>
+    <description>Users with passwords that the broker keeps.</description>
 </project>

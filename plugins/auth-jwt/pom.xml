@@ -15,6 +15,7 @@
 
     <artifactId>mortise-auth-jwt</artifactId>
     <name>Mortise auth: JSON Web Tokens</name>
+    <description>JSON Web Tokens as passwords.</description>
 
     <dependencies>
         <dependency>

@@ -15,6 +15,7 @@
 
     <artifactId>mortise-connector-jdbc</artifactId>
     <name>Mortise connector: JDBC</name>
+    <description>Connectors to and from tables of SQL databases.</description>
 
     <dependencies>
         <dependency>

@@ -15,6 +15,7 @@
 
     <artifactId>mortise-protocol-amqp</artifactId>
     <name>Mortise protocol: AMQP 0-9-1</name>
+    <description>AMQP 0-9-1 for RabbitMQ's clients and tools.</description>
 
     <dependencies>
         <dependency>

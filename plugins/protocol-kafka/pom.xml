@@ -15,6 +15,7 @@
 
     <artifactId>mortise-protocol-kafka</artifactId>
     <name>Mortise protocol: Kafka</name>
+    <description>Kafka's wire protocol.</description>
 
     <dependencies>
         <dependency>

@@ -15,6 +15,7 @@
 
     <artifactId>mortise-protocol-mqtt</artifactId>
     <name>Mortise protocol: MQTT</name>
+    <description>MQTT 3.1.1 and 5.0.</description>
 
     <dependencies>
         <dependency>

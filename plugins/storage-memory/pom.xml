@@ -15,4 +15,5 @@
 
     <artifactId>mortise-storage-memory</artifactId>
     <name>Mortise storage: memory</name>
+    <description>A storage engine that keeps logs in memory.</description>
 </project>

@@ -15,6 +15,7 @@
 
     <artifactId>mortise-storage-rocksdb</artifactId>
     <name>Mortise storage: RocksDB</name>
+    <description>A storage engine on RocksDB.</description>
 
     <dependencies>
         <dependency>

@@ -15,4 +15,5 @@
 
     <artifactId>mortise-storage-segment</artifactId>
     <name>Mortise storage: segments</name>
+    <description>The default storage engine, which keeps logs in files.</description>
 </project>

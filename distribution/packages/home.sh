@@ -1,0 +1,49 @@
+# Copyright 2026 the Mortise authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# The folder that the tar, the Debian package and the images hold: the distribution, a Java run time and an AOT cache.
+
+home=$work/home/mortise-$version
+
+# What a JRE has, and jcmd: plugins and Kafka Connect's connectors that users add may need any of it.
+modules=java.se,jdk.charsets,jdk.crypto.cryptoki,jdk.crypto.ec,jdk.dynalink,jdk.httpserver,jdk.jcmd,jdk.jdwp.agent,jdk.jfr
+modules+=,jdk.localedata,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns,jdk.naming.rmi,jdk.net
+modules+=,jdk.nio.mapmode,jdk.sctp,jdk.security.auth,jdk.security.jgss,jdk.unsupported,jdk.xml.dom,jdk.zipfs
+
+# Without what a broker that ran in the built folder has left there.
+copy_distribution() { # TO
+    local built=$root/distribution/target/mortise-$version
+    [ -x "$built/bin/mortise" ] || fail "$built is not built: use ./mortise package"
+    mkdir -p "$1"
+    tar -C "$built" --exclude=./data --exclude=./conf --exclude=./lib/cache -cf - . | tar -C "$1" --no-same-owner -xf -
+    cp -R "$root/distribution/src/main/conf" "$1/conf"
+    chmod -R u=rwX,go=rX "$1"
+}
+
+link_runtime() {
+    quietly "$jdk/bin/jlink" -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 --add-modules "$modules" \
+        --no-header-files --no-man-pages --generate-cds-archive --output "$work/runtime"
+    rm -f "$work"/runtime/lib/server/classes_nocoops*.jsa # for heaps from 32 GB on
+    cp -RL "$work/runtime" "$home/runtime"                # Jib knows no links
+    chmod -R u=rwX,go=rX "$home/runtime"
+    # A JDK from a Linux package trusts whom this machine trusts, its private authorities included.
+    if [ -L "$jdk/lib/security/cacerts" ]; then
+        local public=/usr/share/ca-certificates/mozilla
+        [ -d "$public" ] || fail "$public is missing: install ca-certificates, or set JAVA_HOME to a JDK from an archive"
+        "$jdk/bin/java" -XX:TieredStopAtLevel=1 "$here/TrustStore.java" "$public" "$home/runtime/lib/security/cacerts"
+    fi
+}
+
+set_times() { # FOLDER
+    find "$1" -exec touch --no-dereference --date="$timestamp" {} +
+}
+
+# Made once for all packages of a run.
+stage_home() {
+    [ ! -d "$home" ] || return 0
+    copy_distribution "$home"
+    link_runtime
+    set_times "$home"
+    quietly env -i PATH="$PATH" TMPDIR="${TMPDIR:-/tmp}" "$home/bin/mortise" train
+    set_times "$home"
+}

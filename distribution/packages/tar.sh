@@ -1,0 +1,31 @@
+# Copyright 2026 the Mortise authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# The archives.
+
+compress() {
+    if command -v pigz > /dev/null; then
+        if $quick; then pigz -n -0; else pigz -n; fi
+    else
+        if $quick; then gzip -n -1; else gzip -n; fi
+    fi
+}
+
+archive() { # FOLDER NAME
+    tar -C "${1%/*}" --sort=name --owner=0 --group=0 --numeric-owner --mtime="$timestamp" -cf - "${1##*/}" | compress > "$work/$2"
+    mv "$work/$2" "$out/"
+}
+
+build_tar() {
+    stage_home
+    archive "$home" "mortise-$version-linux-$(uname -m).tar.gz"
+}
+
+build_portable() {
+    copy_distribution "$work/portable/mortise-$version"
+    archive "$work/portable/mortise-$version" "mortise-$version.tar.gz"
+}
+
+build_chart() {
+    archive "$root/distribution/helm/mortise" "mortise-chart-$version.tgz"
+}

@@ -1,0 +1,126 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.lang.module.ModuleFinder;
+import java.lang.module.ModuleReference;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/** The archives. */
+final class TarTest {
+    private static final String HOME = "mortise-" + Packages.VERSION;
+
+    @Test
+    void twoCommandsGiveABrokerWhereThereIsNoJava() throws Exception {
+        List<String> manual = Packages.manual("Archive");
+        assertThat(manual).hasSize(2);
+        try (Guest guest = Guest.debian()) {
+            guest.start(Guest.NOBODY, "command -v java").fails();
+            guest.receive(Packages.namedIn(manual.get(0)));
+
+            guest.start(Guest.NOBODY, manual.get(0)).succeeds();
+            Command broker = guest.start(Guest.NOBODY, manual.get(1));
+            broker.await("Mortise is ready");
+            broker.await("#token=\\S+\\s");
+
+            guest.client(Packages.manual("The first message").getFirst()).succeeds();
+            assertThat(guest.messagesInConsole(broker.printed(), "factory")).contains("21.5");
+            assertThat(guest.start(Guest.NOBODY, HOME + "/bin/mortise topic list").succeeds())
+                    .contains("factory");
+            Guest.assertUsesShippedCache(broker, HOME);
+            assertThat(guest.file("/tmp/" + HOME + "/data/cache")).doesNotExist();
+            Guest.assertStopsCleanly(broker);
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    void theChartIsPackedAsHelmPacksIt() throws Exception {
+        Path chart = Packages.folder().resolve("mortise-chart-" + Packages.VERSION + ".tgz");
+
+        assertThat(Command.shell("tar -xOf \"$1\" mortise/Chart.yaml", chart))
+                .contains("version: " + Packages.VERSION);
+    }
+
+    @Test
+    void checksumsCoverEveryPackage() throws Exception {
+        assertThat(Command.shell("cd \"$1\"; cut -c67- SHA256SUMS | sort", Packages.folder()))
+                .isEqualTo(Command.shell("cd \"$1\"; ls -d mortise* | sort", Packages.folder()));
+        Command.shell(
+                "cd \"$1\"; " + Packages.manual("Check the files").getFirst(), Packages.folder());
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    void theRunTimeHasEveryModuleThatABundleNames(@TempDir Path folder) throws Exception {
+        String tar = Packages.manual("Archive").getFirst();
+        Command.shell("tar -C \"$1\" -xf \"$2\"", folder, Packages.namedIn(tar));
+        Path home = folder.resolve(HOME);
+        String linked = Command.shell("\"$1/runtime/bin/java\" --list-modules", home);
+        List<String> leftOut =
+                ModuleFinder.ofSystem().findAll().stream()
+                        .map(ModuleReference::descriptor)
+                        .filter(module -> !linked.contains(module.name() + "@"))
+                        .flatMap(module -> module.exports().stream())
+                        .filter(export -> !export.isQualified())
+                        .map(export -> export.source().replace('.', '/') + "/")
+                        .toList();
+        assertThat(leftOut).contains("jdk/jshell/");
+
+        List<String> uses = new ArrayList<>();
+        for (String jar :
+                Command.shell("find \"$1\" -name 'mortise*.jar' -o -path '*/lib/kernel/*'", home)
+                        .split("\n")) {
+            try (var zip =
+                    new ZipInputStream(
+                            new BufferedInputStream(Files.newInputStream(Path.of(jar))))) {
+                findUses(zip, leftOut, uses);
+            }
+        }
+
+        assertThat(uses).isEmpty();
+    }
+
+    /** Classes that name one of the packages, also in jars inside the jar. */
+    private static void findUses(ZipInputStream jar, List<String> packages, List<String> uses)
+            throws IOException {
+        for (ZipEntry entry = jar.getNextEntry(); entry != null; entry = jar.getNextEntry()) {
+            String name = entry.getName();
+            if (name.endsWith(".jar")) {
+                findUses(
+                        new ZipInputStream(new ByteArrayInputStream(jar.readAllBytes())),
+                        packages,
+                        uses);
+            } else if (name.endsWith(".class")) {
+                String bytes = new String(jar.readAllBytes(), StandardCharsets.ISO_8859_1);
+                packages.stream().filter(bytes::contains).forEach(it -> uses.add(name + ": " + it));
+            }
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    void thePortableArchiveRunsOnAJdkOfTheMachine(@TempDir Path folder) throws Exception {
+        Command.shell(
+                "tar -C \"$1\" -xf \"$2\"", folder, Packages.folder().resolve(HOME + ".tar.gz"));
+
+        assertThat(folder.resolve(HOME + "/runtime")).doesNotExist();
+        assertThat(Command.shell("\"$1/bin/mortise\" config check", folder.resolve(HOME)))
+                .contains("mortise.yaml can be followed");
+    }
+}

@@ -56,7 +56,7 @@ final class ApiServer implements AutoCloseable {
                         "--authorization-mode=RBAC",
                         "--disable-admission-plugins=ServiceAccount",
                         "--service-account-issuer=https://127.0.0.1:" + port,
-                        "--service-account-key-file=" + tls.key(),
+                        "--service-account-key-file=" + tls.certificate(),
                         "--service-account-signing-key-file=" + tls.key(),
                         "--service-cluster-ip-range=10.96.0.0/24");
         processes.push(ServerProcess.start(directory.resolve("api"), port, command));
@@ -95,7 +95,8 @@ final class ApiServer implements AutoCloseable {
     private void awaitReady() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(4);
         while (!ready()) {
-            if (System.nanoTime() > deadline) {
+            if (System.nanoTime() > deadline
+                    || ProcessHandle.of(processes.element().pid()).isEmpty()) {
                 throw new IOException("not ready: " + processes.element().log());
             }
             TimeUnit.MILLISECONDS.sleep(200);

@@ -10,11 +10,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 
 /** The life of a release in a real API server. */
+@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 @Timeout(600)
 final class HelmInstallTest {
     private static final String CORE = "/api/v1/namespaces/iot/";

@@ -177,7 +177,7 @@ paths:
       operationId: publishMessages
       tags: [messages]
       summary: Publish one message or a list
-      description: Answers when all are as durable as their topics ask. Needs `write` on the topic.
+      description: Answers when all are as durable as their topics ask. Needs `write` on the topic. A message without the header `traceparent` gets `traceparent`, `tracestate` and `baggage` of the request.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody:
         required: true
@@ -1680,7 +1680,7 @@ components:
       required: [id, kind, version, state, licence, capabilities, bundle, shipped, signer, reason, note]
       properties:
         id: {type: string}
-        kind: {type: string, enum: [storage, auth, connector, protocol, admin]}
+        kind: {type: string, enum: [storage, auth, tracing, connector, protocol, admin]}
         version: {type: string}
         state: {type: string, enum: [INSTALLED, ACTIVE, STOPPED, FAILED]}
         licence: {type: string}

@@ -38,8 +38,8 @@ final class BundleTest {
     }
 
     @Test
-    void thereAreTenOfThem() {
-        assertThat(Shipped.bundles()).hasSize(10);
+    void thereAreTwelveOfThem() {
+        assertThat(Shipped.bundles()).hasSize(12);
     }
 
     @ParameterizedTest

@@ -119,7 +119,12 @@ export async function connector() {
   await follow("connector-file sink");
   assert.equal(await field("csv.columns").count(), 0);
   await fill({ format: "csv" }, main);
-  await field("csv.columns").waitFor();
+  await field("csv.columns").evaluate((input) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData("text", "two\nlines");
+    input.dispatchEvent(new ClipboardEvent("paste", { clipboardData, cancelable: true }));
+  });
+  assert.equal(await main.locator("textarea").inputValue(), "two\nlines");
   await fill({ Name: "archive", Topics: "numbers", path: "archive", format: "text", "roll.bytes": "much" }, main);
   await press("Test connection");
   await main.locator("[aria-invalid=true]").and(field("roll.bytes")).waitFor();

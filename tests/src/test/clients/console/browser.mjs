@@ -21,11 +21,17 @@ export const browser = await chromium.launch({
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-sync",
+    "--disable-lcd-text", // smaller screenshots
   ],
 });
 // Not UTC, so that a confusion of zones shows.
 const context = await browser.newContext({ viewport: DESKTOP, timezoneId: "Europe/Berlin", colorScheme: "light" });
 context.setDefaultTimeout(PATIENCE_MILLIS);
+// A toast goes by itself, on a busy machine before it was seen.
+await context.addInitScript(() => {
+  const note = () => (window.lastToast = document.querySelector(".toast")?.textContent ?? window.lastToast);
+  new MutationObserver(note).observe(document, { childList: true, characterData: true, subtree: true });
+});
 export const page = await context.newPage();
 export const main = page.locator("main");
 export const dialog = page.locator("dialog");
@@ -99,6 +105,7 @@ export async function follow(name) {
 export async function fill(values, within = dialog) {
   for (const [label, value] of Object.entries(values)) {
     const input = field(label, within);
+    await input.evaluate((it) => it.closest("details:not([open])")?.querySelector("summary").click());
     if (typeof value === "boolean") await input.setChecked(value);
     else if (await input.evaluate((it) => it.tagName === "SELECT")) await input.selectOption(value);
     else await input.fill(value);
@@ -107,8 +114,11 @@ export async function fill(values, within = dialog) {
 
 /** Waits for what the console says was done, and dismisses it. */
 export async function told(text) {
-  await see(text, page.locator(".toast"));
-  await page.evaluate(() => document.querySelector(".toast button")?.click());
+  await page.waitForFunction((text) => window.lastToast?.includes(text), text);
+  await page.evaluate(() => {
+    window.lastToast = null;
+    document.querySelector(".toast button")?.click();
+  });
 }
 
 /** Sends the open dialog, which must then close. */

@@ -59,9 +59,9 @@ export async function hostileMessages(name, payload) {
 
   const lines = String(await saved("Export JSON lines"));
   assert.doesNotMatch(lines, /[\0\x1b\u202e]/);
-  const exported = JSON.parse(lines.trim().split("\n").at(-1));
+  const exported = JSON.parse(lines.trim().split("\n")[0]);
   assert.deepEqual([exported.key, exported.value, exported.headers], [name, payload, [{ name, value: name }]]);
-  const [, number, formula, end] = String(await saved("Export CSV")).split("\r\n");
+  const [, formula, number, end] = String(await saved("Export CSV")).split("\r\n");
   const quoted = (text) => `"'${written(text).replaceAll('"', '""')}"`;
   assert.ok(formula.includes(`,${quoted(name)},,${quoted(payload)},`), formula);
   assert.ok(number.includes(',"-1.5",'), number);

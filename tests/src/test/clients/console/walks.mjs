@@ -157,10 +157,15 @@ export async function anotherTenant() {
   };
   await open("topics");
   await show("default", "acme");
+  await see("No topics yet");
+  await press("Create topic");
+  await fill({ Name: "of-acme" });
+  await submit("Create", "Created topic");
+  await open("topics");
   await see("of-acme");
-  assert.equal(await row("orders").count(), 0);
   await show("acme", "default");
   await see("orders");
+  assert.equal(await row("of-acme").count(), 0);
 }
 
 /** Behind a reverse proxy that serves the broker below /broker/. */
@@ -179,7 +184,7 @@ export async function belowAPath(token) {
   try {
     await tab.goto(`http://127.0.0.1:${proxy.address().port}/broker/#token=${token}`);
     await see("Newest messages", tab);
-    await see("orders", tab);
+    await see("Messages in", tab);
   } finally {
     await tab.close();
     proxy.close();
@@ -196,10 +201,12 @@ export async function screenshots(folder, jar) {
     ["clients", "clients"],
     ["queue", "queues/invoices.dead"],
   ]) {
+    await page.emulateMedia({ colorScheme: name === "queue" ? "dark" : "light" });
     await open(address);
     if (name === "overview") await see("{", row("orders"));
     await take(name);
   }
+  await page.emulateMedia({ colorScheme: "light" });
   await open("plugins");
   await main.locator("input[type=file]").setInputFiles(jar);
   await dialog.waitFor();

@@ -42,6 +42,8 @@ export function Clients() {
         name="clients"
         label="Clients"
         query={{ protocol }}
+        // The connections of browsers and scripts to the HTTP API, this one among them.
+        shows={(it) => it.protocol !== "admin-http"}
         rowKey={(it) => String(it.id)}
         filters={
           <Choice

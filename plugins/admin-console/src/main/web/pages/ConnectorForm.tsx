@@ -188,11 +188,10 @@ function Form({ kind, schema, existing }: { kind: Kind; schema: Schema; existing
           <Pairs noun="setting" pairs={others} onChange={setOthers} />
         </div>
       </details>
-      <Problem message={error} />
-      <div role="status">
-        {reached && !error && <Note tone="good">The settings are valid, and it reaches the other system.</Note>}
-      </div>
+
       <div class="actions">
+        <Problem message={error} />
+        {reached && !error && <Note tone="good">The settings are valid, and it reaches the other system.</Note>}
         <button class="primary" aria-disabled={busy}>
           {existing ? "Save" : "Create"}
         </button>

@@ -39,11 +39,7 @@ const keyOf = (message: Message): Value => ({ value: message.key, valueBase64: m
 const placeOf = (message: Message) => `${message.topic}-${message.partition}-${message.offset}`;
 
 export function MessageTable({ messages, empty }: { messages: Message[]; empty: ComponentChildren }) {
-  const open = (message: Message) => (
-    <button class="link" title="Open this message" onClick={() => openDialog(<MessageDialog listed={message} />)}>
-      {message.offset}
-    </button>
-  );
+  const open = (message: Message) => openDialog(<MessageDialog listed={message} />);
   const death = ({ death }: Message) =>
     death && (
       <>
@@ -60,9 +56,18 @@ export function MessageTable({ messages, empty }: { messages: Message[]; empty: 
       label="Messages"
       rows={messages}
       rowKey={placeOf}
+      onOpen={open}
       empty={empty}
       columns={[
-        ["Offset", open, "number"],
+        [
+          "Offset",
+          (it) => (
+            <button class="link" title="Open this message" onClick={() => open(it)}>
+              {it.offset}
+            </button>
+          ),
+          "number",
+        ],
         ["Partition", (it) => it.partition, "number minor"],
         ["Time", (it) => <Time millis={it.timestamp} exact />, "minor"],
         ["Key", (it) => <ValuePreview of={keyOf(it)} most={60} />, "mono"],

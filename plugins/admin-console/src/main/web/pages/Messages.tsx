@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import type { Query } from "../api/client";
 import { useMessages, useTail } from "../api/messages";
 import type { Message, TopicRow } from "../api/types";
@@ -41,7 +41,7 @@ export function Messages({ topic }: { topic: TopicRow }) {
   const list = { name: topic.name, query: asked, empty };
   return (
     <Card>
-      <Selector key={query.toString()} selection={selection} partitions={topic.partitions} />
+      <Selector selection={selection} partitions={topic.partitions} />
       {start ? <Browser {...list} from={start === "oldest" ? "start" : at} /> : <LiveTail {...list} />}
     </Card>
   );
@@ -51,11 +51,13 @@ function Selector({ selection, partitions }: { selection: Selection; partitions:
   // The address has a time in UTC, the form in the browser's zone.
   const local = (iso: string) =>
     new Date(Date.parse(iso) - new Date(iso).getTimezoneOffset() * 60_000).toJSON()?.slice(0, 19) ?? "";
-  const [form, field] = useForm({
+  const initial = {
     ...selection,
     at: selection.start === "offset" ? selection.at : "",
     time: selection.start === "time" ? local(selection.at) : "",
-  });
+  };
+  const [form, field, setForm] = useForm(initial);
+  useLayoutEffect(() => setForm(initial), [JSON.stringify(selection)]);
   const show = (event: Event) => {
     event.preventDefault();
     const { time, ...rest } = form;

@@ -85,8 +85,12 @@ function Totals({ now }: { now: Sample }) {
         value={`${rate(total(now, "messagesOut"))}/s`}
         detail={`${bytes(total(now, "bytesOut"))}/s`}
       />
-      <Tile label="Connections" value={count(total(now, "connections"))} detail={`Sessions: ${count(now.sessions)}`} />
-      <Tile label="Topics" value={count(now.topics)} detail={`Retained messages: ${count(now.retained)}`} />
+      <Tile
+        label="Connections"
+        value={count(total(now, "connections"))}
+        detail={`MQTT sessions: ${count(now.sessions)}`}
+      />
+      <Tile label="Topics" value={count(now.topics)} detail={`Retained: ${count(now.retained)}`} />
       <Tile label="Queued messages" value={count(now.queuedMessages)} />
       <Tile label="CPU, of one core" value={percent(now.cpu)} detail={`Heap: ${bytes(now.heapBytes)}`} />
     </div>

@@ -140,10 +140,10 @@ export function Queue({ name }: { name: string }) {
               <div class="stack">
                 <Facts
                   rows={[
-                    ["Durable", queue.durable ? "yes" : "no"],
+                    ["durable", queue.durable ? "yes" : "no"],
                     ...detailRows(queue.details),
                     queue.filters.length > 0 && [
-                      "Reads",
+                      "reads",
                       queue.filters.map((it) => (
                         <div>
                           <code>

@@ -40,7 +40,10 @@ function options({ lines, format, whole }: Props, width: number): uPlot.Options 
     height: HEIGHT,
     padding: [10, 22, 0, 0],
     cursor: { y: false, drag: { x: false, y: false } },
-    scales: { y: { range: (_, __, most) => [0, most > 0 ? most * 1.15 : 1] } },
+    scales: {
+      x: { range: (_, first, last) => [Math.min(first, last - 60), last] },
+      y: { range: (_, __, most) => [0, most > 0 ? most * 1.15 : 1] },
+    },
     axes: [
       {
         ...axis,
@@ -52,7 +55,7 @@ function options({ lines, format, whole }: Props, width: number): uPlot.Options 
       },
       {
         ...axis,
-        size: 64,
+        size: 56,
         grid: { stroke: colour("line"), width: 1 },
         ...(whole && { incrs: WHOLE_STEPS }),
         values: (_, ticks) => ticks.map(format),

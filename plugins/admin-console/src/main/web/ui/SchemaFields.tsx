@@ -108,7 +108,16 @@ function Setting({ name, property, ...rest }: SettingProps) {
     hint: [property.description, property.items?.enum?.join(", ")].filter(Boolean).join(" "),
   };
   const choices = property.type === "boolean" ? ["true", "false"] : property.enum;
-  const [multiline] = useState(/[\r\n]/.test(rest.value));
+  const [multiline, setMultiline] = useState(/[\r\n]/.test(rest.value));
+  // A field of one line would drop the line breaks of a certificate or a query.
+  const keepLines = (event: ClipboardEvent) => {
+    const text = event.clipboardData?.getData("text") ?? "";
+    if (!text.trim().includes("\n")) return;
+    event.preventDefault();
+    const { value, selectionStart, selectionEnd } = event.target as HTMLInputElement;
+    rest.onChange(value.slice(0, selectionStart!) + text + value.slice(selectionEnd!));
+    setMultiline(true);
+  };
   if (choices)
     return (
       <Select
@@ -124,6 +133,7 @@ function Setting({ name, property, ...rest }: SettingProps) {
       type={secret ? "password" : "text"}
       autocomplete={secret ? "new-password" : "off"}
       placeholder={otherwise}
+      onPaste={keepLines}
     />
   );
 }

@@ -7,7 +7,7 @@ import { route } from "../route";
 import { Store, useStore } from "../store";
 import { Icon } from "./Icon";
 import { Problem } from "./layout";
-import { toast } from "./toasts";
+import { toast, toastFailure } from "./toasts";
 
 /** One dialog at a time, outside the page, so that a refresh of the page leaves what was typed alone. */
 const current = new Store<VNode | null>(null);
@@ -75,7 +75,11 @@ export function FormDialog({ action, danger, disabled, onSubmit, children, ...di
   const { busy, error, submit } = useSubmit();
   const run = async () => {
     const shown = current.value;
-    const done = await onSubmit();
+    const done = await onSubmit().catch((error: Error) => {
+      // The user may have closed the dialog meanwhile.
+      if (current.value === shown) throw error;
+      toastFailure(error);
+    });
     if (!done) return;
     if (current.value === shown) closeDialog();
     toast(done);

@@ -23,7 +23,7 @@ export function useForm<T extends Record<string, string>>(initial: T) {
     value: values[name] as string,
     onChange: (value: string) => setValues((last) => ({ ...last, [name]: value })),
   });
-  return [values, field] as const;
+  return [values, field, setValues] as const;
 }
 
 function Field({
@@ -64,6 +64,7 @@ interface InputProps extends Common {
   digits?: boolean;
   placeholder?: string;
   autocomplete?: string;
+  onPaste?: (event: ClipboardEvent) => void;
 }
 
 export function Input(props: InputProps) {
@@ -80,6 +81,7 @@ export function Input(props: InputProps) {
           {...kind}
           placeholder={props.placeholder}
           autocomplete={props.autocomplete ?? "off"}
+          onPaste={props.onPaste}
           autocapitalize="off"
           spellcheck={false}
           onInput={(event) => props.onChange(event.currentTarget.value)}

@@ -135,7 +135,7 @@ export function Protocol({ id }: { id: string }) {
 
 export function Note({ tone = "neutral", children }: { tone?: Tone } & Children) {
   return (
-    <div class={`note ${tone}`} role={tone === "bad" ? "alert" : undefined}>
+    <div class={`note ${tone}`} role={tone === "bad" ? "alert" : tone === "good" ? "status" : undefined}>
       {children}
     </div>
   );

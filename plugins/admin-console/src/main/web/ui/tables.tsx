@@ -24,9 +24,14 @@ interface TableProps<T> {
   /** Keeps the focus with a row that moves. */
   rowKey?: (row: T) => string;
   empty?: ComponentChildren;
+  /** A click anywhere in a row; the row needs a button for the keyboard. */
+  onOpen?: (row: T) => void;
 }
 
-export function Table<T>({ label, columns, rows, rowKey, empty }: TableProps<T>) {
+/** Neither on a control nor the end of selecting text. */
+const isPlainClick = (event: Event) => !(event.target as Element).closest("a, button") && !getSelection()?.toString();
+
+export function Table<T>({ label, columns, rows, rowKey, empty, onOpen }: TableProps<T>) {
   if (!rows.length) return <>{empty}</>;
   const shown = columns.filter((column) => !!column);
   return (
@@ -43,7 +48,11 @@ export function Table<T>({ label, columns, rows, rowKey, empty }: TableProps<T>)
         </thead>
         <tbody>
           {rows.map((row, index) => (
-            <tr key={rowKey?.(row) ?? index}>
+            <tr
+              key={rowKey?.(row) ?? index}
+              class={onOpen && "opens"}
+              onClick={onOpen && ((event) => isPlainClick(event) && onOpen(row))}
+            >
               {shown.map(([, cell, classes]) => (
                 <td class={classes}>{cell(row)}</td>
               ))}

@@ -14,13 +14,18 @@ export function toast(text: string) {
   setTimeout(() => current.value === shown && current.set(null), 5000);
 }
 
-/** Runs an action that needs no dialog. A failure stays on show until it is dismissed. */
+/** Stays on show until it is dismissed. */
+export function toastFailure(error: Error) {
+  current.set({ text: error.message, failed: true });
+}
+
+/** Runs an action that needs no dialog. */
 export async function attempt(action: () => Promise<unknown>, done?: string) {
   try {
     await action();
     if (done) toast(done);
   } catch (error) {
-    current.set({ text: (error as Error).message, failed: true });
+    toastFailure(error as Error);
   }
 }
 
@@ -30,7 +35,7 @@ export function Toasts() {
     <div class="toasts" role="status">
       {shown && (
         <div class={shown.failed ? "toast failed" : "toast"}>
-          <Text value={shown.text} most={1000} multiline />
+          <Text value={shown.text} most={1000} />
           <button class="quiet" aria-label="Dismiss" onClick={() => current.set(null)}>
             <Icon name="close" />
           </button>

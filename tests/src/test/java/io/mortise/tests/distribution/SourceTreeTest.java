@@ -12,7 +12,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** ./mortise of a source tree around a distribution that prints what it was given. */
 final class SourceTreeTest {
@@ -89,5 +93,36 @@ final class SourceTreeTest {
         built("8.0");
         assertThat(mortise("start")).contains(given("9.1"));
         assertThat(mortise("status")).containsExactly(given("9.1"));
+    }
+
+    @Test
+    void whatNpmInstallsIsNoChangeOfTheSources() throws Exception {
+        String file = "plugins/admin-console/node_modules/preact/index.js";
+        write(file, "");
+        Files.setLastModifiedTime(tree.resolve(file), FileTime.from(Instant.now().plusSeconds(60)));
+        assertThat(mortise("start")).last().isEqualTo(given("9.1"));
+    }
+
+    @Test
+    void aBuildWithoutNodeSaysWhatToInstall() throws Exception {
+        Files.delete(tree.resolve("distribution/target/built"));
+        Path programs = Files.createDirectory(tree.resolve("programs"));
+        try (Stream<Path> all = Files.list(Path.of("/usr/bin"))) {
+            for (Path program : all.toList()) {
+                if (!Set.of("node", "mvn").contains(program.getFileName().toString())) {
+                    Files.createSymbolicLink(programs.resolve(program.getFileName()), program);
+                }
+            }
+        }
+        Files.createSymbolicLink(programs.resolve("mvn"), Path.of("/usr/bin/false"));
+        var command = new ProcessBuilder(tree.resolve("mortise").toString(), "start");
+        command.environment().put("PATH", programs.toString());
+        command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Process process = command.redirectErrorStream(true).start();
+        assertThat(process.inputReader().lines())
+                .last()
+                .asString()
+                .endsWith("apt-get install nodejs npm");
+        assertThat(process.waitFor()).isOne();
     }
 }

@@ -106,6 +106,8 @@ Implementation-Version: ${project.version}
 -removeheaders: Export-Package, Private-Package
 -noimportjava: true
 -noextraheaders: true
+# Nested jars are compressed already, and a first start unpacks them.
+-compression: STORE
 # Of SPI packages that are 0.x, a minor step may break: a plugin takes the minor version it was built with.
 Import-Package: io.mortise.spi.(admin|broker|connector|protocol|queue|trace);version="${range;[==,=+);${@}}", \
   io.mortise.spi.*, \

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -31,6 +32,12 @@ import java.util.zip.CRC32C;
 public record BundleFile(FileLayer files, Path root, String name) {
     private static final int CHUNK = 64 << 10;
     private static final String SIGNATURE = ".sig";
+
+    // The last record of a zip file without a comment: signature, size, place of the directory's
+    // offset.
+    private static final int ZIP_END = 0x06054B50;
+    private static final int ZIP_END_BYTES = 22;
+    private static final int ZIP_END_DIRECTORY = 16;
 
     /** Where the framework finds it without copying. */
     String location() {
@@ -93,18 +100,29 @@ public record BundleFile(FileLayer files, Path root, String name) {
         }
     }
 
-    /** Tells contents apart: length and CRC-32C. */
+    /** Tells contents apart: the length, and a CRC-32C of the directory, which has each entry's. */
     String identity() throws IOException {
         try (StorageFile file = files.open(name, OpenMode.READ)) {
             var crc = new CRC32C();
             ByteBuffer chunk = ByteBuffer.allocate(CHUNK);
-            long position = 0;
+            long position = directoryOffset(file);
             while (file.read(chunk.clear(), position) > 0) {
                 position += chunk.position();
                 crc.update(chunk.flip());
             }
             return position + "-" + HexFormat.of().toHexDigits((int) crc.getValue());
         }
+    }
+
+    /** Where the jar's central directory begins; 0 if its last record does not say so plainly. */
+    private static long directoryOffset(StorageFile file) throws IOException {
+        ByteBuffer end = ByteBuffer.allocate(ZIP_END_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        long at = file.size() - ZIP_END_BYTES;
+        if (at < 0 || file.read(end, at) < ZIP_END_BYTES || end.getInt(0) != ZIP_END) {
+            return 0;
+        }
+        long offset = Integer.toUnsignedLong(end.getInt(ZIP_END_DIRECTORY));
+        return offset < at ? offset : 0;
     }
 
     /** {@code sha256:} and 64 hexadecimal digits. */

@@ -72,7 +72,7 @@ final class BundleSpace implements AutoCloseable {
      */
     synchronized BundleUnit install(BundleStore.Judged judged) throws IOException {
         BundleFile file = judged.file();
-        BundleContents contents = file.contents();
+        BundleContents contents = judged.contents();
         Bundle bundle = framework().getBundleContext().getBundle(file.location());
         try {
             if (bundle == null) {
@@ -85,7 +85,15 @@ final class BundleSpace implements AutoCloseable {
                             + " cannot be installed: "
                             + refused.getMessage());
         }
-        return new BundleUnit(this, bundle, judged, contents, inspection);
+        return new BundleUnit(this, bundle, judged, inspection);
+    }
+
+    /**
+     * Resolves a bundle and starts it. One at a time: threads that wait for Felix' global lock wake
+     * each other without end, at the cost of a whole core.
+     */
+    synchronized void start(Bundle bundle) throws BundleException {
+        bundle.start(Bundle.START_TRANSIENT);
     }
 
     /** Whether the bundle is installed. */
@@ -163,6 +171,10 @@ final class BundleSpace implements AutoCloseable {
         settings.put(Constants.FRAMEWORK_BSNVERSION, Constants.FRAMEWORK_BSNVERSION_MULTIPLE);
         settings.put("felix.service.urlhandlers", "false");
         settings.put("felix.log.level", "1");
+        // Nested jars are copied into the cache through it.
+        settings.put("felix.cache.bufsize", Integer.toString(64 << 10));
+        // The resolver would start a thread for each core.
+        settings.put("felix.resolver.parallelism", "1");
         try {
             if (!takeClosedMark() || outdated) {
                 settings.put(

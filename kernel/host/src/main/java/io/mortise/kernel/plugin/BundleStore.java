@@ -117,8 +117,15 @@ public final class BundleStore implements AutoCloseable {
         delivered.add(id);
     }
 
-    /** A bundle and who answers for it. */
-    record Judged(BundleFile file, Origin origin) {}
+    /** A bundle, what it says about itself, and who answers for it. */
+    record Judged(BundleFile file, BundleContents contents, Origin origin) {
+        /**
+         * @throws RefusedException it is no plugin
+         */
+        Judged(BundleFile file, Origin origin) {
+            this(file, file.contents(), origin);
+        }
+    }
 
     /**
      * Writes a bundle as it arrives.
@@ -275,7 +282,8 @@ public final class BundleStore implements AutoCloseable {
         }
         var file = new BundleFile(shipped, shipped.root(), name);
         try {
-            wanted.put(file.contents().descriptor().id(), new Judged(file, Origin.SHIPPED));
+            var bundle = new Judged(file, Origin.SHIPPED);
+            wanted.put(bundle.contents().descriptor().id(), bundle);
         } catch (RefusedException refused) {
             LOG.error("{}", refused.refusal().message());
         }

@@ -23,12 +23,11 @@ final class BundleUnit implements PluginUnit {
             BundleSpace space,
             Bundle bundle,
             BundleStore.Judged judged,
-            BundleContents contents,
             BundleInspection inspection) {
         this.space = space;
         this.bundle = bundle;
         this.judged = judged;
-        this.contents = contents;
+        this.contents = judged.contents();
         this.inspection = inspection;
     }
 
@@ -57,7 +56,7 @@ final class BundleUnit implements PluginUnit {
         String imports = contents.manifest().getValue("Import-Package");
         SharedStatics.prepare(imports == null ? "" : imports);
         try {
-            bundle.start(Bundle.START_TRANSIENT);
+            space.start(bundle);
             return bundle.adapt(BundleWiring.class).getClassLoader();
         } catch (BundleException unresolved) {
             throw new RefusedException(

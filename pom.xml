@@ -1122,6 +1122,8 @@
                             <arg>-J-Xmx768m</arg>
                             <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-requires-transitive-automatic,-try,-path</arg>
                             <arg>-Werror</arg>
+                            <!-- A bundle's invokedynamic is linked anew at each start: the AOT cache holds only the kernel's. -->
+                            <arg>-XDstringConcat=inline</arg>
                         </compilerArgs>
                     </configuration>
                 </plugin>

@@ -7,6 +7,8 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.QueryStringDecoder;
 
+import org.jspecify.annotations.Nullable;
+
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,12 +20,13 @@ final class ApiResponder implements Responder {
     private static final Pattern MESSAGES =
             Pattern.compile("/api/(exchanges/.*/publish|queues/.*/get)/?");
 
-    private final Routes routes;
+    private final ManagementContext inside;
     private final Logins logins;
     private final Audit audit;
+    private @Nullable Routes routes;
 
     ApiResponder(ManagementContext inside) {
-        this.routes = Api.routes(inside);
+        this.inside = inside;
         this.logins = new Logins(inside);
         this.audit = inside.context().audit();
     }
@@ -40,7 +43,7 @@ final class ApiResponder implements Responder {
                 logins.login(request.headers().get(HttpHeaderNames.AUTHORIZATION), remote, loop);
         Map<String, String> query = new HashMap<>();
         uri.parameters().forEach((name, values) -> query.put(name, values.getFirst()));
-        Routes.Found found = routes.find(request.method(), path.substring(ROOT.length()));
+        Routes.Found found = routes().find(request.method(), path.substring(ROOT.length()));
         var call =
                 new Call(
                         caller,
@@ -75,5 +78,13 @@ final class ApiResponder implements Responder {
                             allowed);
             audit.record(change).toCompletableFuture().join();
         }
+    }
+
+    /** Made for the first request: linking some hundred lambdas would slow every start. */
+    private synchronized Routes routes() {
+        if (routes == null) {
+            routes = Api.routes(inside);
+        }
+        return routes;
     }
 }

@@ -95,7 +95,7 @@ import java.util.random.RandomGenerator;
  */
 final class BrokerLifecycle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerLifecycle.class);
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     /** Of a connector, as of Kafka's producers by default. */
     private static final long TRANSACTION_NANOS = TimeUnit.SECONDS.toNanos(60);

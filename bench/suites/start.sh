@@ -129,3 +129,87 @@ start_bench() {
     done < <(collector_set)
     parts
 }
+
+amqp_message() { # PORT
+    local url=amqp://127.0.0.1:$1 read
+    amqp-declare-queue -u "$url" -q start-queue > /dev/null
+    amqp-publish -u "$url" -r start-queue -b here
+    read=$(amqp-consume -u "$url" -q start-queue -c 1 cat)
+    [ "$read" = here ] || { echo "read '$read' instead of 'here'" >&2; exit 1; }
+}
+
+first_messages() { # -> amqp_ms=... all_ms=... rss=...
+    local amqp
+    amqp_message "$amqp_port"
+    amqp=$(cpu_ms "$pid")
+    publish_and_read
+    echo "amqp_ms=$amqp all_ms=$(cpu_ms "$pid") rss=$(rss_mib "$pid")"
+    stop_pid "$pid"
+}
+
+first_rate() { # PORT -> rate=...
+    perf_test "$1" first "$seconds" transient 1 100 | awk '/receiving rate avg/ {print "rate=" $(NF - 1)}'
+}
+
+# A distribution without a cache of its own has none at its very first start; the training beside that start is left out.
+very_first_start() {
+    local aot=off
+    [ ! -d "$home/lib/cache" ] || aot=on
+    MORTISE_AOT=$aot start_mortise ""
+}
+
+rabbitmq_starts() {
+    local kind beam
+    rm -rf "$work/rabbitmq"
+    for kind in first later; do
+        rm -f "$work/rabbitmq/pid"
+        broker_cpu="" start_rabbitmq
+        beam=$(cat "$work/rabbitmq/pid")
+        amqp_message "$peer_port"
+        echo "amqp_ms=$(cpu_ms "$beam") rss=$(rss_mib "$beam")" > "$work/starts-rabbitmq-$kind.txt"
+        [ $kind = later ] || first_rate "$peer_port" > "$work/starts-rabbitmq-rate.txt"
+        bash bench/peers/rabbitmq.sh stop "$work/rabbitmq"
+    done
+    rm -rf "$work/rabbitmq"
+}
+
+starts_row() { # TITLE KIND KEY
+    local this earlier
+    this=$(of "$work/starts-this-$2.txt" "$3") earlier=$(of "$work/starts-earlier-$2.txt" "$3")
+    printf '%-58s %8s %8s %6s %9s\n' "$1" "$this" "$earlier" "$(ratio "$this" "$earlier")" "$(of "$work/starts-rabbitmq-$2.txt" "$3")"
+}
+
+first_starts() { # HOME OF THE EARLIER VERSION
+    # shellcheck disable=SC1091 # PerfTest and the peer
+    source "$root/bench/suites/amqp.sh"
+    local earlier=$1 this=$work/package i side kind loader_cpu=0-$(($(nproc) - 1))
+    bash bench/peers/rabbitmq.sh fetch "$perf_libs"
+    rm -rf "$this" "$work"/starts-*.txt
+    mkdir -p "$this"
+    cp -pR "$home"/{bin,conf,lib,plugins} "$this"
+    "$this/bin/mortise" train >&2
+    home=$earlier
+    train ""
+    unset MORTISE_AOT
+    for i in $(seq "$runs"); do
+        for side in earlier this; do
+            home=${!side}
+            very_first_start
+            first_messages >> "$work/starts-$side-first.txt"
+            restart_mortise ""
+            first_messages >> "$work/starts-$side-later.txt"
+            very_first_start
+            first_rate "$amqp_port" >> "$work/starts-$side-rate.txt"
+            kill_pid "$pid"
+        done
+    done
+    rabbitmq_starts
+    echo "This build as a package, with its cache; median of $runs, $(bash bench/peers/rabbitmq.sh version) once; a later start has the data of the first, and a cache"
+    printf '%-58s %8s %8s %6s %9s\n' "" this earlier ratio RabbitMQ
+    for kind in first later; do
+        starts_row "$kind start: CPU ms until an AMQP message is consumed" $kind amqp_ms
+        starts_row "  and one by MQTT is read by a Kafka consumer in a group" $kind all_ms
+        starts_row "  RSS then, MiB" $kind rss
+    done
+    starts_row "PerfTest after the first start, 1 x 100 B, $seconds s: msg/s" rate rate
+}

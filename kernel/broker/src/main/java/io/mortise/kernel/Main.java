@@ -165,12 +165,6 @@ public final class Main {
     private static int serve(Map<String, Path> directories, boolean training)
             throws IOException, InterruptedException, ConfigException {
         var builder = builder(directories);
-        if (training) {
-            // What the JVM learnt is in its AOT cache. The ports are the real broker's, which runs
-            // too.
-            builder.config(conf(directories).config().onFreePorts()).start().close();
-            return 0;
-        }
         TerminationSignal.endWithSuccess();
         Path file = conf(directories).file().toAbsolutePath().normalize();
         LoggerFactory.getLogger(Main.class)
@@ -184,6 +178,11 @@ public final class Main {
             LoggerFactory.getLogger(Main.class)
                     .info("Settings from the environment: {}", String.join(", ", variables));
         }
+        if (training) {
+            builder.config(conf(directories).config().onFreePorts());
+            TrainingRun.serve(builder, Main::logReadiness);
+            return 0;
+        }
         builder.usualPorts();
         UsersFile users = conf(directories).users();
         if (users != null) {
@@ -193,7 +192,7 @@ public final class Main {
         return 0;
     }
 
-    private static void untilEnded(EmbeddedBroker broker) throws IOException, InterruptedException {
+    private static void logReadiness(EmbeddedBroker broker) {
         Logger log = LoggerFactory.getLogger(Main.class);
         long millis = ManagementFactory.getRuntimeMXBean().getUptime();
         String failed =
@@ -214,6 +213,11 @@ public final class Main {
         if (console != null) {
             log.info(console);
         }
+    }
+
+    private static void untilEnded(EmbeddedBroker broker) throws IOException, InterruptedException {
+        Logger log = LoggerFactory.getLogger(Main.class);
+        logReadiness(broker);
         var ended = new CountDownLatch(1);
         var stopping =
                 new Thread(

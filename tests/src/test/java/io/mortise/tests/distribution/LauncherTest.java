@@ -13,6 +13,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +46,7 @@ final class LauncherTest {
         }
         program("kernel");
         program("cli");
+        training();
     }
 
     @Test
@@ -100,7 +102,6 @@ final class LauncherTest {
         assertThat(run.output()).contains("--data wants a directory").doesNotContain("kernel[");
     }
 
-    /** In one test, since each cache takes the JVM seconds to write. */
     @Test
     void aStartWithoutAnAotCacheHasOneMadeForTheNext() throws Exception {
         Run first = start();
@@ -108,17 +109,73 @@ final class LauncherTest {
         assertThat(first.output()).contains("kernel[start").doesNotContain("-XX:AOTCache");
         Path cache = awaitCache();
         Run using = start();
-        assertThat(using.exit()).isZero();
+        assertThat(using.exit()).as("though the file is no cache at all").isZero();
         assertThat(using.output()).contains("-XX:AOTCache=" + cache);
-
-        Files.writeString(cache, "no cache at all");
-        Run broken = start();
-        assertThat(broken.exit()).isZero();
-        assertThat(broken.output()).contains("kernel[start").contains("-XX:AOTCache=");
 
         program("kernel", "more.jar");
         assertThat(start().output()).as("another class path").doesNotContain("-XX:AOTCache");
         assertThat(awaitCache()).isNotEqualTo(cache);
+    }
+
+    @Test
+    void aTrainedHomeKeepsItsCacheWhenMovedAndUnpackedLater() throws Exception {
+        assertThat(mortise("on", "train").exit()).isZero();
+        home = Files.move(home, folder.resolve("elsewhere"));
+        Files.setLastModifiedTime(
+                home.resolve("lib/kernel/mortise-kernel.jar"), FileTime.fromMillis(1000));
+        environment = Map.of("MORTISE_JAVA_OPTS", "-Xmx2g -XX:+UseG1GC -Dsome=thing");
+        assertThat(start().output()).contains("-XX:AOTCache=" + home.resolve("lib/cache"));
+        assertThat(data.resolve("cache")).doesNotExist();
+    }
+
+    /** The JVM would run the classes of the old jar. */
+    @Test
+    void aCacheOfOtherJarsIsNotUsedAndTrainingReplacesIt() throws Exception {
+        mortise("on", "train");
+        Path old = onlyFile(home.resolve("lib/cache"));
+        jar(
+                "kernel/mortise-kernel.jar",
+                "io.mortise.kernel",
+                "Main",
+                "System.out.println(\"new\");");
+        start();
+        assertThat(awaitCache()).as("made by a start without one").isRegularFile();
+        mortise("on", "train");
+        assertThat(onlyFile(home.resolve("lib/cache"))).isNotEqualTo(old);
+    }
+
+    @Test
+    void optionsThatChangeTheLayoutGetACacheOfTheirOwnAndNoOthersReachTheTraining()
+            throws Exception {
+        mortise("on", "train");
+        environment =
+                Map.of(
+                        "MORTISE_JAVA_OPTS", "-Xmx40g -Dagent.port=9404 --add-modules java.sql",
+                        "JAVA_TOOL_OPTIONS", "-Dagent.port=9405");
+        assertThat(start().output()).contains("kernel[start").doesNotContain("-XX:AOTCache");
+        assertThat(awaitCache())
+                .content()
+                .contains(
+                        "-XX:-UseCompressedOops, --add-modules, java.sql", "-XX:-AOTAdapterCaching")
+                .doesNotContain("agent.port", "-Xmx40g");
+    }
+
+    @Test
+    void aTrainingThatFailsSaysWhyAndLeavesNothing() throws Exception {
+        Files.delete(home.resolve("lib/cli/training.jar"));
+        Run run = mortise("on", "train");
+        assertThat(run.exit()).isEqualTo(1);
+        assertThat(run.output()).contains("ClassNotFoundException", "no cache was made");
+        assertThat(home.resolve("lib/cache")).isEmptyDirectory();
+    }
+
+    @Test
+    void theRuntimeOfAPackageWinsOverEveryJdk() throws Exception {
+        Path java = Files.createDirectories(home.resolve("runtime/bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho own runtime\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        assertThat(mortise("off", "start").output()).isEqualTo("own runtime\n");
+        assertThat(mortise("off", "status").output()).isEqualTo("own runtime\n");
     }
 
     @Test
@@ -199,33 +256,59 @@ final class LauncherTest {
 
     /** A jar with io.mortise.NAME.Main, which prints its arguments and the flags of its JVM. */
     private void program(String name, String jar) throws IOException {
-        Path sources = Files.createDirectories(folder.resolve("sources/" + name));
+        String body =
+                """
+                System.out.println("%s" + java.util.List.of(words));
+                System.out.println(
+                        java.lang.management.ManagementFactory.getRuntimeMXBean().getInputArguments());
+                """;
+        jar(name + "/" + jar, "io.mortise." + name, "Main", body.formatted(name));
+    }
+
+    /** Writes the broker's command where the cache is expected; the real one: TrainingTest. */
+    private void training() throws IOException {
+        String body =
+                """
+                for (String word : words) {
+                    if (word.startsWith("-XX:AOTCacheOutput=")) {
+                        java.nio.file.Files.writeString(
+                                java.nio.file.Path.of(word.split("=", 2)[1]),
+                                java.util.List.of(words) + " " + System.getenv("JAVA_TOOL_OPTIONS"));
+                    }
+                }
+                """;
+        jar("cli/training.jar", "io.mortise.cli.training", "Training", body);
+    }
+
+    /** A jar below lib/ with one class, whose main method has this body. */
+    private void jar(String file, String pack, String type, String body) throws IOException {
+        Path sources = Files.createDirectories(folder.resolve("sources"));
+        String text =
+                "package %s; public class %s { public static void main(String[] words) throws"
+                        + " Exception { %s } }";
         Path source =
                 Files.writeString(
-                        sources.resolve("Main.java"),
-                        """
-                        package io.mortise.%1$s;
-                        public class Main {
-                            public static void main(String[] words) throws Exception {
-                                System.out.println("%1$s" + java.util.List.of(words));
-                                System.out.println(java.lang.management.ManagementFactory
-                                        .getRuntimeMXBean().getInputArguments());
-                            }
-                        }
-                        """
-                                .formatted(name));
+                        sources.resolve(type + ".java"), text.formatted(pack, type, body));
         int result =
                 ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-d", sources.toString(), source.toString());
         assertThat(result).isZero();
-        Path lib = Files.createDirectories(home.resolve("lib/" + name));
-        Files.createDirectories(home.resolve("lib/kernel"));
-        String entry = "io/mortise/" + name + "/Main.class";
-        try (OutputStream out = Files.newOutputStream(lib.resolve(jar));
+        Path jar = home.resolve("lib").resolve(file);
+        Files.createDirectories(jar.getParent());
+        String entry = pack.replace('.', '/') + "/" + type + ".class";
+        try (OutputStream out = Files.newOutputStream(jar);
                 JarOutputStream classes = new JarOutputStream(out)) {
             classes.putNextEntry(new JarEntry(entry));
             Files.copy(sources.resolve(entry), classes);
             classes.closeEntry();
+        }
+    }
+
+    private static Path onlyFile(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            List<Path> found = files.toList();
+            assertThat(found).hasSize(1);
+            return found.getFirst();
         }
     }
 }

@@ -52,11 +52,16 @@ public final class BrokerProcess implements AutoCloseable {
      *
      * @param moreConfig further sections of mortise.yaml
      */
-    @SuppressWarnings("NullAway.Init")
     public BrokerProcess(Path directory, String moreConfig) throws IOException {
+        this(distribution(), directory, moreConfig);
+    }
+
+    /** The broker of the distribution in {@code home}. */
+    @SuppressWarnings("NullAway.Init")
+    BrokerProcess(Path home, Path directory, String moreConfig) throws IOException {
         this.directory = directory;
         this.moreConfig = moreConfig;
-        this.home = distribution();
+        this.home = home;
         List<Integer> ports = freePorts(6);
         this.mqttPort = ports.get(0);
         this.kafkaPort = ports.get(1);
@@ -68,7 +73,7 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     /** Of this version: those of earlier builds may lie beside it. */
-    private static Path distribution() throws IOException {
+    static Path distribution() throws IOException {
         String name = "mortise-" + System.getProperty("mortise.version");
         Path built = Path.of("..", "distribution", "target", name).toAbsolutePath().normalize();
         if (!Files.isExecutable(built.resolve("bin/mortise"))) {

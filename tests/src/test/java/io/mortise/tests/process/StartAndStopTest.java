@@ -121,7 +121,7 @@ class StartAndStopTest {
     @Test
     void ctrlCLeavesACacheToTheNextStart(@TempDir Path directory) throws Exception {
         try (BrokerProcess broker = new BrokerProcess(directory)) {
-            broker.under("env", "MORTISE_AOT=on").start();
+            broker.under("env", "MORTISE_AOT=on", "MORTISE_TRAINING_MESSAGES=10").start();
             Tool.run(broker, "mosquitto_pub -t device/number -q 1 -m 1");
             assertThat(broker.interrupt()).as(broker.log()).isIn(0, 130);
             assertThat(broker.log()).contains("Stopped\n").doesNotContain("fatal error");

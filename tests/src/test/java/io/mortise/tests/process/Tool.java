@@ -24,6 +24,7 @@ final class Tool implements AutoCloseable {
                     "mosquitto_pub", "mosquitto-clients",
                     "mosquitto_sub", "mosquitto-clients",
                     "kcat", "kcat",
+                    "amqp-publish", "amqp-tools",
                     "strace", "strace");
 
     private final String line;

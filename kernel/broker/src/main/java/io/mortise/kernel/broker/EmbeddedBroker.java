@@ -84,6 +84,11 @@ public final class EmbeddedBroker implements AutoCloseable {
         return lifecycle.plugins();
     }
 
+    /** Where the open listeners are. */
+    public List<Endpoint> endpoints() {
+        return lifecycle.listeners().endpoints();
+    }
+
     /**
      * The port of an open listener.
      *

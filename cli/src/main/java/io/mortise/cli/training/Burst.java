@@ -1,0 +1,31 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.cli.training;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Messages that are sent before any is read. Counts and sizes vary, so that the profiles fit a lone
+ * message as well as a saturated connection.
+ */
+record Burst(int messages, int payloadBytes) {
+    private static final int[] COUNTS = {1, 3, 200, 20, 60};
+    private static final int[] SIZES = {100, 100, 16, 100, 100, 100, 1500};
+
+    /** Bursts of this many messages in all. */
+    static List<Burst> of(int messages) {
+        var bursts = new ArrayList<Burst>();
+        int left = messages;
+        while (left > 0) {
+            int count = Math.min(left, COUNTS[bursts.size() % COUNTS.length]);
+            bursts.add(new Burst(count, SIZES[bursts.size() % SIZES.length]));
+            left -= count;
+        }
+        return bursts;
+    }
+
+    byte[] payload() {
+        return new byte[payloadBytes];
+    }
+}

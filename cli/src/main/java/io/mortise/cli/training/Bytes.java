@@ -1,0 +1,73 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.cli.training;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/** Builds a packet. Numbers are big-endian, as in all three protocols. */
+final class Bytes {
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    Bytes int8(int value) {
+        out.write(value);
+        return this;
+    }
+
+    Bytes int16(int value) {
+        return int8(value >> 8).int8(value);
+    }
+
+    Bytes int32(int value) {
+        return int16(value >> 16).int16(value);
+    }
+
+    Bytes int64(long value) {
+        return int32((int) (value >> 32)).int32((int) value);
+    }
+
+    /** Seven bits a byte, the lowest first. */
+    Bytes varint(int value) {
+        return value < 0x80 ? int8(value) : int8(value | 0x80).varint(value >>> 7);
+    }
+
+    Bytes raw(byte[] bytes) {
+        out.writeBytes(bytes);
+        return this;
+    }
+
+    Bytes raw(Bytes bytes) {
+        return raw(bytes.toArray());
+    }
+
+    /** ASCII behind a length of one byte. */
+    Bytes text8(String text) {
+        return int8(text.length()).raw(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** ASCII behind a length of two bytes. */
+    Bytes text16(String text) {
+        return int16(text.length()).raw(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Behind a length of four bytes. */
+    Bytes sized32(Bytes bytes) {
+        return int32(bytes.size()).raw(bytes);
+    }
+
+    int size() {
+        return out.size();
+    }
+
+    byte[] toArray() {
+        return out.toByteArray();
+    }
+
+    /** Reads what {@link #text16} writes; Kafka's null is empty. */
+    static String readText16(ByteBuffer from) {
+        byte[] text = new byte[Math.max(0, from.getShort())];
+        from.get(text);
+        return new String(text, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,207 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.cli.training;
+
+import static io.mortise.cli.training.Connection.expect;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.zip.CRC32C;
+
+/**
+ * An idempotent producer, and a consumer that joins a group, fetches and commits. Requests have the
+ * last version before the flexible ones: the broker's classes are the same for all.
+ */
+final class KafkaTraffic {
+    private static final String TOPIC = "kafka";
+    private static final String GROUP = "training";
+    private static final int NULL = -1;
+    private static final int MEMBER_ID_REQUIRED = 79;
+
+    /** Errors of a partition or a coordinator that is not there yet. */
+    private static final Set<Short> NOT_YET =
+            Set.of((short) 3, (short) 5, (short) 6, (short) 14, (short) 15, (short) 16);
+
+    private static final int RETRY_MILLIS = 20;
+
+    /** Of a batch: where its length ends, and where its number of records is. */
+    private static final int LENGTH_END = 12;
+
+    private static final int RECORD_COUNT = 57;
+
+    private enum Api {
+        PRODUCE(0, 7),
+        FETCH(1, 11),
+        LIST_OFFSETS(2, 3),
+        METADATA(3, 8),
+        OFFSET_COMMIT(8, 5),
+        OFFSET_FETCH(9, 4),
+        FIND_COORDINATOR(10, 2),
+        JOIN_GROUP(11, 4),
+        HEARTBEAT(12, 2),
+        LEAVE_GROUP(13, 2),
+        SYNC_GROUP(14, 2),
+        API_VERSIONS(18, 2),
+        INIT_PRODUCER_ID(22, 1);
+
+        private final int key;
+        private final int version;
+
+        Api(int key, int version) {
+            this.key = key;
+            this.version = version;
+        }
+    }
+
+    // Where the error code is in an answer.
+    private static final int FIRST = 0;
+    private static final int AFTER_THROTTLE = 4;
+    private static final int PARTITION = 4 + 2 + TOPIC.length() + 4 + 4;
+
+    private final Connection broker;
+    private long producerId;
+    private int sequence;
+    private int generation;
+    private String member = "";
+    private long position;
+
+    private KafkaTraffic(Connection broker) {
+        this.broker = broker;
+    }
+
+    /** The number of records that the consumer fetched. */
+    static int exchange(int port, int messages) throws IOException {
+        try (var broker = new Connection(port)) {
+            return new KafkaTraffic(broker).run(messages);
+        }
+    }
+
+    private int run(int messages) throws IOException {
+        succeed(Api.API_VERSIONS, new Bytes(), FIRST);
+        call(Api.METADATA, new Bytes().int32(1).text16(TOPIC).int8(1).int8(0).int8(0));
+        Bytes noTransactions = new Bytes().int16(NULL).int32(60_000);
+        producerId = succeed(Api.INIT_PRODUCER_ID, noTransactions, AFTER_THROTTLE).getLong();
+        join();
+        call(Api.OFFSET_FETCH, new Bytes().text16(GROUP).raw(partition()));
+        Bytes latest = new Bytes().int32(NULL).int8(0).raw(partition()).int64(-1);
+        ByteBuffer end = succeed(Api.LIST_OFFSETS, latest, AFTER_THROTTLE + PARTITION);
+        position = end.getLong(end.position() + Long.BYTES);
+        int received = 0;
+        for (Burst burst : Burst.of(messages)) {
+            produce(burst);
+            while (received < sequence) {
+                received += fetch();
+            }
+            if (burst.messages() == 1) {
+                succeed(Api.HEARTBEAT, asMember(), AFTER_THROTTLE);
+                Bytes commit = asMember().raw(partition()).int64(position).text16("");
+                succeed(Api.OFFSET_COMMIT, commit, AFTER_THROTTLE + PARTITION);
+            }
+        }
+        succeed(Api.LEAVE_GROUP, new Bytes().text16(GROUP).text16(member), AFTER_THROTTLE);
+        return received;
+    }
+
+    private void join() throws IOException {
+        succeed(Api.FIND_COORDINATOR, new Bytes().text16(GROUP).int8(0), AFTER_THROTTLE);
+        ByteBuffer answer = answered(Api.JOIN_GROUP, joinRequest(), AFTER_THROTTLE);
+        expect("JOIN_GROUP's first error", MEMBER_ID_REQUIRED, answer.getShort());
+        joined(answer);
+        joined(succeed(Api.JOIN_GROUP, joinRequest(), AFTER_THROTTLE));
+        Bytes assignment = new Bytes().int16(0).raw(partition()).int32(NULL);
+        Bytes sync = asMember().int32(1).text16(member).sized32(assignment);
+        succeed(Api.SYNC_GROUP, sync, AFTER_THROTTLE);
+    }
+
+    private Bytes joinRequest() {
+        Bytes subscription = new Bytes().int16(0).int32(1).text16(TOPIC).int32(NULL);
+        Bytes request = new Bytes().text16(GROUP).int32(300_000).int32(300_000).text16(member);
+        return request.text16("consumer").int32(1).text16("range").sized32(subscription);
+    }
+
+    private void joined(ByteBuffer answer) {
+        generation = answer.getInt();
+        Bytes.readText16(answer); // protocol
+        Bytes.readText16(answer); // leader
+        member = Bytes.readText16(answer);
+    }
+
+    private void produce(Burst burst) throws IOException {
+        Bytes request = new Bytes().int16(NULL).int16(-1).int32(Connection.TIMEOUT_MILLIS);
+        succeed(Api.PRODUCE, request.raw(partition()).sized32(batch(burst)), PARTITION);
+        sequence += burst.messages();
+    }
+
+    /** Format v2. The varints of records are zigzag: twice the number, and 1 for null. */
+    private Bytes batch(Burst burst) {
+        long now = System.currentTimeMillis();
+        Bytes checked = new Bytes().int16(0).int32(burst.messages() - 1).int64(now).int64(now);
+        checked.int64(producerId).int16(0).int32(sequence).int32(burst.messages());
+        for (int i = 0; i < burst.messages(); i++) {
+            Bytes record = new Bytes().int8(0).varint(0).varint(2 * i).varint(1);
+            record.varint(2 * burst.payloadBytes()).raw(burst.payload()).varint(0);
+            checked.varint(2 * record.size()).raw(record);
+        }
+        var crc = new CRC32C();
+        crc.update(checked.toArray());
+        Bytes rest = new Bytes().int32(NULL).int8(2).int32((int) crc.getValue()).raw(checked);
+        return new Bytes().int64(0).sized32(rest);
+    }
+
+    private int fetch() throws IOException {
+        Bytes request = new Bytes().int32(NULL).int32(500).int32(1).int32(1 << 24).int8(0);
+        request.int32(0).int32(NULL); // no fetch session
+        request.raw(partition()).int32(NULL).int64(position).int64(NULL).int32(1 << 20);
+        request.int32(0).text16(""); // nothing forgotten, no rack
+        ByteBuffer answer = succeed(Api.FETCH, request, AFTER_THROTTLE + 2 + 4 + PARTITION);
+        // Three offsets, no aborted transactions, the preferred replica, the size of the batches.
+        int at = answer.position() + 3 * Long.BYTES + 3 * Integer.BYTES;
+        int records = 0;
+        while (at < answer.limit()) {
+            records += answer.getInt(at + RECORD_COUNT);
+            at += LENGTH_END + answer.getInt(at + Long.BYTES);
+        }
+        position += records;
+        return records;
+    }
+
+    private Bytes asMember() {
+        return new Bytes().text16(GROUP).int32(generation).text16(member);
+    }
+
+    /** One topic with its partition 0. */
+    private static Bytes partition() {
+        return new Bytes().int32(1).text16(TOPIC).int32(1).int32(0);
+    }
+
+    /** The answer, behind an error code that is none. */
+    private ByteBuffer succeed(Api api, Bytes request, int errorAt) throws IOException {
+        ByteBuffer answer = answered(api, request, errorAt);
+        expect(api + "'s error", 0, answer.getShort());
+        return answer;
+    }
+
+    /** The answer, at its error code; asks again while that says "not yet". */
+    private ByteBuffer answered(Api api, Bytes request, int errorAt) throws IOException {
+        for (int waited = 0; ; waited += RETRY_MILLIS) {
+            ByteBuffer answer = call(api, request).position(errorAt);
+            if (!NOT_YET.contains(answer.getShort(errorAt)) || waited > Connection.TIMEOUT_MILLIS) {
+                return answer;
+            }
+            try {
+                Thread.sleep(RETRY_MILLIS);
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException();
+            }
+        }
+    }
+
+    private ByteBuffer call(Api api, Bytes body) throws IOException {
+        Bytes request = new Bytes().int16(api.key).int16(api.version).int32(0).text16("training");
+        broker.send(new Bytes().sized32(request.raw(body)));
+        return broker.read(broker.read(Integer.BYTES).getInt()).position(Integer.BYTES).slice();
+    }
+}

@@ -1,0 +1,76 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.cli.training;
+
+import java.io.BufferedReader;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.Writer;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The process of the broker that is trained; the kernel's {@code TrainingRun} is the other side.
+ */
+final class TrainedBroker implements AutoCloseable {
+    private static final String LISTENER = "listener ";
+
+    private final Process process;
+    private final BufferedReader answers;
+    private final BufferedWriter orders;
+
+    /**
+     * @param command runs the kernel's {@code train}
+     * @param folder its configuration, and below it its data
+     */
+    TrainedBroker(List<String> command, Path folder) throws IOException {
+        var words = new ArrayList<>(command);
+        words.addAll(List.of("--conf", folder.toString(), "--data", data(folder).toString()));
+        var builder = new ProcessBuilder(words).redirectError(Redirect.INHERIT);
+        // Those are settings of the user's broker.
+        builder.environment().keySet().removeIf(name -> name.startsWith("MORTISE_"));
+        process = builder.start();
+        answers = process.inputReader();
+        orders = process.outputWriter();
+    }
+
+    static Path data(Path folder) {
+        return folder.resolve("data");
+    }
+
+    /** Starts the broker, or stops and starts it; the ports of its listeners by their names. */
+    Map<String, Integer> start() throws IOException {
+        orders.newLine();
+        orders.flush();
+        var ports = new HashMap<String, Integer>();
+        for (String line = answers.readLine(); line != null; line = answers.readLine()) {
+            if (line.equals("ready")) {
+                return ports;
+            } else if (line.startsWith(LISTENER)) {
+                int blank = line.lastIndexOf(' ');
+                String name = line.substring(LISTENER.length(), blank);
+                ports.put(name, Integer.valueOf(line.substring(blank + 1)));
+            } else {
+                System.err.println(line); // the JVM's own complaints
+            }
+        }
+        throw new IOException("the broker did not start");
+    }
+
+    /** Stops the broker and waits until its JVM has written the cache. */
+    void finish() throws IOException, InterruptedException {
+        orders.close();
+        answers.transferTo(Writer.nullWriter());
+        Connection.expect("the broker's exit code", 0, process.waitFor());
+    }
+
+    @Override
+    public void close() {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly().onExit().join();
+    }
+}

@@ -268,13 +268,9 @@ public final class ClientConnection extends OpenConnection {
         login = admission.principal();
         principal = login;
         renewed(admission);
-        identify();
-        connection().established();
-    }
-
-    private void identify() {
         FieldValue given = properties.get("connection_name");
-        connection().identified(given == null ? "" : String.valueOf(given.value()), principal);
+        connection().identified(given == null ? "" : String.valueOf(given.value()), login);
+        connection().established();
     }
 
     /** The login holds for as long as this says. */
@@ -304,7 +300,6 @@ public final class ClientConnection extends OpenConnection {
     /** The client is known so in the virtual host that it asked for. */
     public void entered(Principal known) {
         principal = known;
-        identify(); // it is listed in the tenant of its virtual host
     }
 
     /** connection.open was granted. */

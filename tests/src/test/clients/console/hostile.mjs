@@ -101,7 +101,7 @@ export async function hostileSettings(name) {
   await open("new-connector?plugin=connector-file&type=sink");
   await fill({ Name: "hostile", Topics: "hostile", path: `/${name}` }, main);
   await press("Test connection");
-  await asText(name.slice(0, name.indexOf("/")), main.getByRole("alert"));
+  await asText(name, main.getByRole("alert"));
   await open("plugins");
   await main
     .locator("input[type=file]")

@@ -26,6 +26,7 @@ const CSV_COLUMNS = ["time", "user", "address", "protocol", "method", "path", "q
 
 /** Names as users wrote them, not percent-encoded. */
 function resource({ path }: AuditEvent): string {
+  if (!path.startsWith("/api/")) return path; // of another protocol, which encodes nothing
   const below = path.replace(/^\/api\/v1/, "");
   try {
     return decodeURIComponent(below);

@@ -33,6 +33,10 @@ interface Move {
   lag: number;
 }
 
+function byPartition(a: Pick<Move, "topic" | "partition">, b: typeof a): number {
+  return a.topic.localeCompare(b.topic) || a.partition - b.partition;
+}
+
 export function Groups() {
   return (
     <Page title="Consumer groups" about="Kafka consumers that share topics, and how far behind they are.">
@@ -105,7 +109,7 @@ export function Group({ name }: { name: string }) {
             <Card title="Offsets">
               <LocalList
                 label="Offsets"
-                rows={group.positions}
+                rows={group.positions.toSorted(byPartition)}
                 empty={<Empty title="The group has committed nothing yet" />}
                 columns={[
                   [
@@ -190,7 +194,7 @@ function Reset({ group }: { group: Details }) {
       {moves && (
         <LocalList
           label="Preview"
-          rows={moves}
+          rows={moves.toSorted(byPartition)}
           empty={<Empty title="Nothing would change" />}
           columns={[
             ["Topic", (it) => <Text value={it.topic} />],

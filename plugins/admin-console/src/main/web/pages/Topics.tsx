@@ -65,7 +65,10 @@ export function Topics() {
 /** Where clients reach a listener. */
 export function useEndpoint(): (listener: string, usualPort: number) => { host: string; port: number } {
   const endpoints = useResource<Cluster>("/cluster", {}, 0).data?.node.endpoints;
-  return (listener, port) => endpoints?.find((it) => it.listener === listener) ?? { host: location.hostname, port };
+  return (listener, usualPort) => {
+    const { host, port } = endpoints?.find((it) => it.listener === listener) ?? { host: "", port: usualPort };
+    return { host: ["", "0.0.0.0", "::"].includes(host) ? location.hostname : host, port };
+  };
 }
 
 export function NoTopics() {

@@ -361,7 +361,7 @@ final class ConsoleTest {
         }
         amqp.waitForConfirmsOrDie();
         browser.step("hostileQueues", queues.toArray());
-        browser.step("hostileSettings", NAME);
+        browser.step("hostileSettings", LEVEL);
     }
 
     @Test

@@ -15,8 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /** ./mortise of a source tree around a distribution that prints what it was given. */
 final class SourceTreeTest {
@@ -107,14 +105,11 @@ final class SourceTreeTest {
     void aBuildWithoutNodeSaysWhatToInstall() throws Exception {
         Files.delete(tree.resolve("distribution/target/built"));
         Path programs = Files.createDirectory(tree.resolve("programs"));
-        try (Stream<Path> all = Files.list(Path.of("/usr/bin"))) {
-            for (Path program : all.toList()) {
-                if (!Set.of("node", "mvn").contains(program.getFileName().toString())) {
-                    Files.createSymbolicLink(programs.resolve(program.getFileName()), program);
-                }
-            }
+        for (String name :
+                "bash cat cp cut dirname grep head readlink sed sort tr mvn npm".split(" ")) {
+            write("programs/" + name, "#!/bin/sh\nexec /usr/bin/" + name + " \"$@\"\n");
+            assertThat(programs.resolve(name).toFile().setExecutable(true)).isTrue();
         }
-        Files.createSymbolicLink(programs.resolve("mvn"), Path.of("/usr/bin/false"));
         var command = new ProcessBuilder(tree.resolve("mortise").toString(), "start");
         command.environment().put("PATH", programs.toString());
         command.environment().put("JAVA_HOME", System.getProperty("java.home"));

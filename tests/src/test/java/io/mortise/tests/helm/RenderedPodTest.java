@@ -11,7 +11,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mortise.connector.testing.ServerProcess;
-import io.mortise.spi.testing.Await;
 import io.mortise.tests.distribution.Shipped;
 
 import org.junit.jupiter.api.Test;
@@ -30,6 +29,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Does what a kubelet does with the chart's pod, below a directory instead of in a container: fills
@@ -37,35 +37,13 @@ import java.util.Map;
  */
 @Timeout(300)
 final class RenderedPodTest {
-    private static final String VALUES =
-            """
-            bind: [127.0.0.1]
-            logFormat: json
-            auth: {user: boss, usersSecret: users}
-            listeners:
-              mqtt: {enabled: false}
-              mqtts: {enabled: true, port: %d, tlsSecret: cert, clientCertificates: true}
-              mqtt-ws: {enabled: true, port: %d}
-              kafka: {port: %d}
-              kafka-external: {enabled: true, port: %d, advertised: "localhost:9094"}
-              amqp: {enabled: false}
-              amqps: {enabled: true, port: %d, tlsSecret: cert}
-              admin: {port: %d, tlsSecret: cert}
-            config:
-              topics: {defaults: {retention.ms: 2592000000}}
-            """;
-
     @TempDir private Path root;
     private final Map<String, Map<String, String>> sources = new HashMap<>();
     private final Map<String, Integer> ports = new HashMap<>();
 
     @Test
     void passesItsProbesLogsJsonAndLetsTheAdministratorIn() throws Exception {
-        var free = new LinkedHashSet<Integer>();
-        while (free.size() < 6) {
-            free.add(ServerProcess.freePort());
-        }
-        Map<String, JsonNode> objects = new Helm(root).render(VALUES.formatted(free.toArray()));
+        Map<String, JsonNode> objects = new Helm(root).render(values());
         var tls = LoopbackCertificate.in(root);
         String password = provide(objects, tls);
         JsonNode pod = objects.get("StatefulSet/shop-mortise").at("/spec/template/spec");
@@ -76,12 +54,17 @@ final class RenderedPodTest {
         mount(pod);
 
         Path log = root.resolve("log");
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
         Process broker = start(container, log);
         try (HttpClient http = HttpClient.newBuilder().sslContext(tls.trusted()).build()) {
             for (String probe : List.of("startupProbe", "readinessProbe", "livenessProbe")) {
                 JsonNode get = container.get(probe).get("httpGet");
-                Await.until(probe, () -> !broker.isAlive() || status(http, request(get)) == 200);
-                assertThat(broker.isAlive()).as(Files.readString(log)).isTrue();
+                while (status(http, request(get)) != 200) {
+                    assertThat(broker.isAlive() && System.nanoTime() < deadline)
+                            .as("%s: %s", probe, Files.readString(log))
+                            .isTrue();
+                    TimeUnit.MILLISECONDS.sleep(100);
+                }
             }
             JsonNode metrics = Helm.YAML.readTree("{scheme: https, port: admin, path: /metrics}");
             String reader = Base64.getEncoder().encodeToString("watch:dog".getBytes(UTF_8));
@@ -102,6 +85,30 @@ final class RenderedPodTest {
         }
         assertThat(lines).noneMatch(it -> it.contains(password) || it.contains("has no effect"));
         assertThat(lines.getLast()).contains("\"thread\":\"mortise-stop\",\"message\":\"Stopped\"");
+    }
+
+    private static String values() throws IOException {
+        var free = new LinkedHashSet<Integer>();
+        while (free.size() < 6) {
+            free.add(ServerProcess.freePort());
+        }
+        return """
+        bind: [127.0.0.1]
+        logFormat: json
+        auth: {user: boss, usersSecret: users}
+        listeners:
+          mqtt: {enabled: false}
+          mqtts: {enabled: true, port: %d, tlsSecret: cert, clientCertificates: true}
+          mqtt-ws: {enabled: true, port: %d}
+          kafka: {port: %d}
+          kafka-external: {enabled: true, port: %d, advertised: "localhost:9094"}
+          amqp: {enabled: false}
+          amqps: {enabled: true, port: %d, tlsSecret: cert}
+          admin: {port: %d, tlsSecret: cert}
+        config:
+          topics: {defaults: {retention.ms: 2592000000}}
+        """
+                .formatted(free.toArray());
     }
 
     /** The chart's ConfigMap and Secret, and the user's Secrets; returns the password. */

@@ -12,6 +12,7 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
+import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperty;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
@@ -114,13 +115,15 @@ final class TracedClients implements AutoCloseable {
     }
 
     static Mqtt5Publish message(String topic, MqttQos qos, Map<String, String> headers) {
-        var properties = Mqtt5UserProperties.builder();
-        headers.forEach(properties::add);
+        List<Mqtt5UserProperty> properties =
+                headers.entrySet().stream()
+                        .map(it -> Mqtt5UserProperty.of(it.getKey(), it.getValue()))
+                        .toList();
         return Mqtt5Publish.builder()
                 .topic(topic)
                 .qos(qos)
                 .payload("21.5".getBytes(UTF_8))
-                .userProperties(properties.build())
+                .userProperties(Mqtt5UserProperties.of(properties))
                 .build();
     }
 

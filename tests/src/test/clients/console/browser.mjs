@@ -21,7 +21,6 @@ export const browser = await chromium.launch({
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-sync",
-    "--disable-lcd-text", // smaller screenshots
   ],
 });
 // Not UTC, so that a confusion of zones shows.

@@ -44,6 +44,7 @@ record Room(String folder, String root, List<String> mayUse) {
                                 "org.apache.ratis.",
                                 "io.micrometer.",
                                 "io.prometheus.",
+                                "com.sun.management.", // docs/adr/0050-process-figures.md
                                 "net.jpountz.",
                                 "com.github.luben.zstd.",
                                 "org.roaringbitmap.",

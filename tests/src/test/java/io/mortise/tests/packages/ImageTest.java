@@ -187,9 +187,14 @@ final class ImageTest {
             assertThat(image.heapMegabytes(guest)).isEqualTo(192);
             Guest.assertUsesShippedCache(broker, "/opt/mortise");
             image.healthCheck(guest).succeeds();
-            guest.start(image.user(), "mortise plugin stop auth-builtin").succeeds();
-            image.healthCheck(guest).fails();
             Guest.assertStopsCleanly(broker);
+        }
+        String wrong = "MORTISE_PLUGINS__PROTOCOL_MQTT__MAX_PACKET_BYTES";
+        try (Guest guest = image.run(wrong + "=much")) {
+            guest.first().await("is not ready");
+
+            assertThat(guest.first().printed()).contains(wrong + ": plugins.protocol-mqtt.max");
+            image.healthCheck(guest).fails();
         }
         try (Guest guest = image.run("MORTISE_LISTENERS__MQTT__PROT=1")) {
             assertThat(guest.first().fails()).contains("MORTISE_LISTENERS__MQTT__PROT", "'port'");

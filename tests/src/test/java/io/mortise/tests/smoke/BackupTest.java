@@ -280,7 +280,6 @@ class BackupTest {
             assertThatThrownBy(() -> EmbeddedBroker.builder(data).plugins(PLUGINS).restore(file))
                     .isInstanceOf(BackupException.class);
             assertThat(Files.exists(data)).isFalse();
-            assertThat(Files.exists(folder.resolve("of-damaged.restoring"))).isFalse();
         }
         Path cut =
                 Files.write(

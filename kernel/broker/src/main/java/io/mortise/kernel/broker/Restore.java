@@ -43,8 +43,9 @@ import java.util.EnumSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Makes a data directory out of a backup: beside its place, with the storage plugins that a broker
- * of these options would run, and renamed when it is whole. No broker runs meanwhile.
+ * Makes a data directory out of a backup: with the storage plugins that a broker of these options
+ * would run, in a folder whose files move up when they are whole. That folder is inside, since the
+ * directory may be a mounted volume, or lie where its owner cannot write. No broker runs meanwhile.
  */
 final class Restore {
     private static final String METADATA = "metadata";
@@ -93,25 +94,41 @@ final class Restore {
         Path data = options.data();
         var around = new DiskFileLayer(folder(data));
         String place = data.getFileName().toString();
-        String beside = place + ".restoring";
         LogDisks.refuseNested(data, options.logDirectories());
-        refuseUsed(around, place, data + " is not empty; restore makes a new data directory");
-        refuseUsed(around, beside, beside + " is left of an earlier attempt; delete it");
+        if (!around.list(place).stream().allMatch(OF_FILE_SYSTEM::equals)) {
+            throw new RefusedException(
+                    Reason.RESOURCE_EXISTS,
+                    data + " is not empty; restore makes a new data directory");
+        }
         for (Path other : options.logDirectories()) {
             refuseUsed(new DiskFileLayer(other), other);
         }
+        boolean existed = around.exists(place);
+        DiskFileLayer files = around.below(place);
         try {
-            BackupSummary restored = restore(around.below(beside));
-            around.rename(beside, place);
-            around.forceDirectory("");
+            BackupSummary restored = restore(files.below(DataDirectory.RESTORING));
+            moveUp(files);
             return restored;
         } catch (IOException | RuntimeException | InterruptedException failed) {
             for (Path other : options.logDirectories()) {
                 empty(new DiskFileLayer(other));
             }
-            delete(around, beside);
+            empty(files);
+            if (!existed) {
+                around.delete(place);
+            }
             throw failed;
         }
+    }
+
+    /** The folder goes last: until then no broker takes the directory. */
+    private static void moveUp(FileLayer files) throws IOException {
+        for (String name : files.list(DataDirectory.RESTORING)) {
+            files.rename(DataDirectory.RESTORING + "/" + name, name);
+        }
+        files.forceDirectory("");
+        files.delete(DataDirectory.RESTORING);
+        files.forceDirectory("");
     }
 
     /** One of {@code logs.directories}, which the root of a file system may be. */
@@ -135,13 +152,6 @@ final class Restore {
             if (!name.equals(OF_FILE_SYSTEM)) {
                 delete(files, name);
             }
-        }
-    }
-
-    private static void refuseUsed(FileLayer around, String path, String message)
-            throws IOException {
-        if (!around.list(path).isEmpty()) {
-            throw new RefusedException(Reason.RESOURCE_EXISTS, message);
         }
     }
 

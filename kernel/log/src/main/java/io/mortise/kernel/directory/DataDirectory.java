@@ -26,6 +26,9 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
     /** Version of the directory's layout. */
     public static final int FORMAT_VERSION = 1;
 
+    /** The folder in which a restore works; while it is there, the directory is not whole. */
+    public static final String RESTORING = "restoring";
+
     private static final String LOCK = "lock";
 
     /**
@@ -33,7 +36,8 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
      * where the node joins others.
      *
      * @param where the directory, as the operator knows it; for messages
-     * @throws RefusedException in use, of a newer format, or of another cluster or node
+     * @throws RefusedException in use, half restored, of a newer format, or of another cluster or
+     *     node
      */
     public static DataDirectory open(
             FileLayer files,
@@ -42,6 +46,14 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
             @Nullable String clusterId,
             RandomGenerator random)
             throws IOException {
+        if (files.exists(RESTORING)) {
+            throw new RefusedException(
+                    Reason.NOT_READY,
+                    "a restore into the data directory "
+                            + where
+                            + " has not finished; if none runs, empty the directory and restore"
+                            + " again");
+        }
         Registration lock = lock(files, where);
         try {
             DirectoryProperties properties = DirectoryProperties.read(files, where);

@@ -44,6 +44,13 @@ final class DataDirectoryTest {
     }
 
     @Test
+    void refusesWhatARestoreLeftHalfDone() throws Exception {
+        Files.createDirectory(folder.resolve(DataDirectory.RESTORING));
+
+        assertThatThrownBy(this::open).hasMessageContaining("has not finished");
+    }
+
+    @Test
     void refusesANewerFormatNamingBothVersions() throws Exception {
         Files.writeString(
                 folder.resolve("meta.properties"), "format.version=7\ncluster.id=x\nnode.id=3\n");

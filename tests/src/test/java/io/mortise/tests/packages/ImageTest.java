@@ -102,10 +102,11 @@ final class ImageTest {
                             guest.messagesInConsole(
                                     "http://" + Guest.ADDRESS + ":8080/", login, "factory"))
                     .contains("21.5");
-            guest.client(
-                            "amqp-publish -u amqp://admin:%s@%s -e amq.topic -r factory.a -b 22"
-                                    .formatted(password, Guest.ADDRESS))
-                    .succeeds();
+            String amqp =
+                    "amqp-publish -u amqp://admin:%s@%s -e amq.topic -r factory.a -b 22"
+                            .formatted(password, Guest.ADDRESS);
+            // Its time limit for a login is fixed, and too short for a loaded machine.
+            guest.client("%1$s || %1$s || %1$s".formatted(amqp)).succeeds();
             image.healthCheck(guest).succeeds();
             assertThat(image.heapMegabytes(guest)).isEqualTo(512);
             Guest.assertUsesShippedCache(broker, "/opt/mortise");

@@ -44,6 +44,8 @@ stage_home() {
     copy_distribution "$home"
     link_runtime
     set_times "$home"
-    quietly env -i PATH="$PATH" TMPDIR="${TMPDIR:-/tmp}" "$home/bin/mortise" train
+    local environment=(PATH="$PATH" TMPDIR="${TMPDIR:-/tmp}")
+    ! $quick || environment+=(MORTISE_TRAINING_MESSAGES=300)
+    quietly env -i "${environment[@]}" "$home/bin/mortise" train
     set_times "$home"
 }

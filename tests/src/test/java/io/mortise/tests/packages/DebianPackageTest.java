@@ -19,7 +19,7 @@ import java.util.List;
  */
 final class DebianPackageTest {
     private static final String UNIT = "/usr/lib/systemd/system/mortise.service";
-    private static final String CONSUME = "kcat -b localhost:9092 -C -t factory -o beginning -e -q";
+    private static final String CONSUME = "kcat -m 120 -b localhost:9092 -C -t factory -e -q";
 
     private Guest guest;
     private List<String> manual;

@@ -21,7 +21,7 @@ final class ImageTest {
     private static final String PUBLISH =
             "mosquitto_pub -h " + Guest.ADDRESS + " -t factory/a -q 1 -m 21.5";
     private static final String KCAT =
-            "kcat -b localhost -X security.protocol=SASL_PLAINTEXT -X sasl.mechanism=PLAIN"
+            "kcat -m 120 -b localhost -X security.protocol=SASL_PLAINTEXT -X sasl.mechanism=PLAIN"
                     + " -X sasl.username=admin -X sasl.password=";
 
     /** What {@code docker load} and {@code docker run} of the manual would have. */

@@ -123,7 +123,6 @@
         <hivemq-client.version>1.3.0</hivemq-client.version>
         <spring-rabbit.version>4.1.3</spring-rabbit.version>
         <swagger-parser.version>2.1.36</swagger-parser.version>
-        <json-schema-validator.version>1.5.9</json-schema-validator.version>
         <pax-exam.version>4.14.0</pax-exam.version>
         <pax-url.version>2.6.17</pax-url.version>
         <jmh.version>1.37</jmh.version>
@@ -930,11 +929,6 @@
                         <artifactId>snakeyaml</artifactId>
                     </exclusion>
                 </exclusions>
-            </dependency>
-            <dependency>
-                <groupId>com.networknt</groupId>
-                <artifactId>json-schema-validator</artifactId>
-                <version>${json-schema-validator.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.ops4j.pax.exam</groupId>

@@ -6,11 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SpecVersion;
-import com.networknt.schema.oas.OpenApi31;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.dialect.Dialects;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
 
@@ -33,23 +32,17 @@ final class ApiContract {
     private static final String JSON = "/content/application~1json/schema";
 
     private final JsonNode document;
-    private final JsonSchemaFactory factory;
-    private final Map<String, JsonSchema> schemas = new ConcurrentHashMap<>();
+    private final SchemaRegistry registry;
+    private final Map<String, Schema> schemas = new ConcurrentHashMap<>();
 
     ApiContract(JsonNode served) {
         this.document = served;
         JsonNode strict = served.deepCopy();
         closeObjects(strict);
-        this.factory =
-                JsonSchemaFactory.getInstance(
-                        SpecVersion.VersionFlag.V202012,
-                        builder ->
-                                builder.metaSchema(OpenApi31.getInstance())
-                                        .defaultMetaSchemaIri(OpenApi31.getInstance().getIri())
-                                        .schemaLoaders(
-                                                loaders ->
-                                                        loaders.schemas(
-                                                                Map.of(NAME, strict.toString()))));
+        this.registry =
+                SchemaRegistry.withDefaultDialect(
+                        Dialects.getOpenApi31(),
+                        builder -> builder.schemas(Map.of(NAME, strict.toString())));
     }
 
     /** Where a schema is used, not where it is defined: others may add members to that one. */
@@ -145,9 +138,9 @@ final class ApiContract {
 
     private void validate(String pointer, JsonNode value) {
         assertThat(document.at(pointer).isObject()).as("there is a schema at %s", pointer).isTrue();
-        JsonSchema schema =
+        Schema schema =
                 schemas.computeIfAbsent(
-                        pointer, _ -> factory.getSchema(SchemaLocation.of(NAME + "#" + pointer)));
+                        pointer, _ -> registry.getSchema(SchemaLocation.of(NAME + "#" + pointer)));
         assertThat(schema.validate(value)).as(() -> pointer + " of " + value).isEmpty();
     }
 }

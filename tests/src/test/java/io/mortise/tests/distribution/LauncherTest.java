@@ -261,8 +261,9 @@ final class LauncherTest {
                 System.out.println("%s" + java.util.List.of(words));
                 System.out.println(
                         java.lang.management.ManagementFactory.getRuntimeMXBean().getInputArguments());
-                """;
-        jar(name + "/" + jar, "io.mortise." + name, "Main", body.formatted(name));
+                """
+                        .formatted(name);
+        jar(name + "/" + jar, "io.mortise." + name, "Main", body);
     }
 
     /** Writes the broker's command where the cache is expected; the real one: TrainingTest. */
@@ -284,11 +285,9 @@ final class LauncherTest {
     private void jar(String file, String pack, String type, String body) throws IOException {
         Path sources = Files.createDirectories(folder.resolve("sources"));
         String text =
-                "package %s; public class %s { public static void main(String[] words) throws"
-                        + " Exception { %s } }";
-        Path source =
-                Files.writeString(
-                        sources.resolve(type + ".java"), text.formatted(pack, type, body));
+                "package %s; public class %s { public static void main(String[] words) throws Exception { %s } }"
+                        .formatted(pack, type, body);
+        Path source = Files.writeString(sources.resolve(type + ".java"), text);
         int result =
                 ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-d", sources.toString(), source.toString());

@@ -3,9 +3,7 @@
 package io.mortise.cli.training;
 
 import java.io.BufferedReader;
-import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.Writer;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +19,6 @@ final class TrainedBroker implements AutoCloseable {
 
     private final Process process;
     private final BufferedReader answers;
-    private final BufferedWriter orders;
 
     /**
      * @param command runs the kernel's {@code train}
@@ -35,17 +32,14 @@ final class TrainedBroker implements AutoCloseable {
         builder.environment().keySet().removeIf(name -> name.startsWith("MORTISE_"));
         process = builder.start();
         answers = process.inputReader();
-        orders = process.outputWriter();
     }
 
     static Path data(Path folder) {
         return folder.resolve("data");
     }
 
-    /** Starts the broker, or stops and starts it; the ports of its listeners by their names. */
-    Map<String, Integer> start() throws IOException {
-        orders.newLine();
-        orders.flush();
+    /** Waits until it serves; the ports of its listeners by their names. */
+    Map<String, Integer> awaitPorts() throws IOException {
         var ports = new HashMap<String, Integer>();
         for (String line = answers.readLine(); line != null; line = answers.readLine()) {
             if (line.equals("ready")) {
@@ -63,8 +57,9 @@ final class TrainedBroker implements AutoCloseable {
 
     /** Stops the broker and waits until its JVM has written the cache. */
     void finish() throws IOException, InterruptedException {
-        orders.close();
-        answers.transferTo(Writer.nullWriter());
+        process.getOutputStream().close();
+        // Where a JVM says why it wrote no cache, among hundreds of classes that it leaves out.
+        answers.lines().filter(line -> !line.contains("Skipping ")).forEach(System.err::println);
         Connection.expect("the broker's exit code", 0, process.waitFor());
     }
 

@@ -10,11 +10,13 @@ import java.util.Map;
 
 /**
  * The training run of {@code bin/mortise}: {@code FOLDER MESSAGES COMMAND...}. It starts the broker
- * of COMMAND in the empty FOLDER and exchanges MESSAGES in each protocol that listens; then a few
- * more after a restart, since a start over data takes other paths.
+ * of COMMAND in the empty FOLDER and exchanges MESSAGES in each protocol that listens. A broker
+ * that records nothing runs there before, so that the start has data to read. That one has a JVM of
+ * its own: with a bundle's classes in two class loaders, JDK 25.0.3 often crashes as it writes the
+ * cache.
  */
 public final class Training {
-    private static final int AFTER_RESTART = 100;
+    private static final int MESSAGES_BEFORE = 100;
 
     /** The defaults, but written down, so that reading YAML is trained too. */
     private static final String CONFIGURATION =
@@ -49,9 +51,18 @@ public final class Training {
     private static void train(Path folder, int messages, List<String> command)
             throws IOException, InterruptedException {
         Files.writeString(folder.resolve("mortise.yaml"), CONFIGURATION);
+        List<String> plain =
+                command.stream().filter(word -> !word.startsWith("-XX:AOTCacheOutput=")).toList();
+        try (var earlier = new TrainedBroker(plain, folder)) {
+            // Only Kafka: the other protocols are to create their topics and queues in the record.
+            speak(
+                    "kafka",
+                    earlier.awaitPorts(),
+                    port -> KafkaTraffic.exchange(port, MESSAGES_BEFORE));
+            earlier.finish();
+        }
         try (var broker = new TrainedBroker(command, folder)) {
-            exchange(broker.start(), folder, messages).forEach(System.out::println);
-            exchange(broker.start(), folder, AFTER_RESTART);
+            exchange(broker.awaitPorts(), folder, messages).forEach(System.out::println);
             broker.finish();
         }
     }

@@ -99,7 +99,7 @@ class AuditTest {
                 "POST /connectors",
                 "{'name': 'db', 'plugin': 'connector-jdbc', 'topics': ['rows'], 'paused': true,"
                         + " 'settings':"
-                        + " {'url': 'jdbc:postgresql://127.0.0.1:%d/x?password=url-secret', 'table': 't'}}"
+                        + " {'connection.url': 'jdbc:postgresql://127.0.0.1:%d/x?password=url-secret', 'table.name.format': 't'}}"
                                 .formatted(it.broker().port("admin")));
         String made =
                 it.call(200, it.owner(), "PUT /users/device", "{'generate': true}")
@@ -107,7 +107,7 @@ class AuditTest {
                         .asText();
         Path file = data.resolve("audit/0000000000000001.jsonl");
         assertThat(Files.readString(file))
-                .contains("\"url\":\"***\"", "\"status\":401")
+                .contains("\"connection.url\":\"***\"", "\"status\":401")
                 .doesNotContain("-secret", session, made, it.owner());
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");

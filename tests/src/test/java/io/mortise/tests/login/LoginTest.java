@@ -113,10 +113,10 @@ class LoginTest {
         it.call(
                 200,
                 it.owner(),
-                "PUT /users/j%C3%BCrgen%20m%2Fx",
+                "PUT /users/j%C3%BCrgen+m%2Fx",
                 "{'password': '" + password + "', 'role': 'reader'}");
-        JsonNode me = it.call(200, it.logIn("jürgen m/x", password), "GET /me");
-        assertThat(me.path("user").asText()).isEqualTo("jürgen m/x");
+        JsonNode me = it.call(200, it.logIn("jürgen+m/x", password), "GET /me");
+        assertThat(me.path("user").asText()).isEqualTo("jürgen+m/x");
         assertThat(me.path("role").asText()).isEqualTo("reader");
     }
 

@@ -99,7 +99,7 @@ class AuditTest {
                 "POST /connectors",
                 "{'name': 'db', 'plugin': 'connector-jdbc', 'topics': ['rows'], 'paused': true,"
                         + " 'settings':"
-                        + " {'connection.url': 'jdbc:postgresql://127.0.0.1:%d/x?password=url-secret', 'table.name.format': 't'}}"
+                        + " {'connection.url': 'jdbc:postgresql://127.0.0.1:%d/x?password=url-secret', 'pk.fields': 'id'}}"
                                 .formatted(it.broker().port("admin")));
         String made =
                 it.call(200, it.owner(), "PUT /users/device", "{'generate': true}")

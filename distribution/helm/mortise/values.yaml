@@ -72,7 +72,7 @@ resources:
 # /metrics for the Prometheus Operator.
 serviceMonitor:
   enabled: false
-  secret: ""                # with `username` and `password` of a user who has the role reader
+  secret: ""                # with `username` and `password` of a user who may describe the cluster resource `broker`
   interval: 30s
   labels: {}
 

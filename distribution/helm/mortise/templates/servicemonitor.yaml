@@ -3,7 +3,7 @@ Copyright 2026 the Mortise authors
 SPDX-License-Identifier: Apache-2.0
 */ -}}
 {{- if .Values.serviceMonitor.enabled }}
-{{- $secret := required "serviceMonitor.secret is missing: a Secret with the username and password of a user who has the role reader; /metrics needs a login" .Values.serviceMonitor.secret }}
+{{- $secret := required "serviceMonitor.secret is missing: a Secret with the username and password of a user who may describe the cluster resource broker; /metrics needs a login" .Values.serviceMonitor.secret }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:

@@ -33,7 +33,6 @@ final class Guest implements AutoCloseable {
     private final Path root;
     private final List<String> environment;
     private final Command first;
-    private final String pid;
 
     /**
      * Starts the process with the id 1.
@@ -60,7 +59,6 @@ final class Guest implements AutoCloseable {
         words.addAll(command);
         this.first = new Command(words);
         first.await("booted");
-        this.pid = Long.toString(first.inner().pid());
     }
 
     static void assumeRoot() throws Exception {
@@ -116,7 +114,8 @@ final class Guest implements AutoCloseable {
 
     /** Starts a line of bash in the guest. */
     Command start(String user, String line) throws Exception {
-        List<String> words = words("nsenter --net --mount --pid --root --wd --target " + pid);
+        List<String> words =
+                words("nsenter --net --mount --pid --root --wd --target " + first.inner().pid());
         words.addAll(as(user));
         words.addAll(List.of("bash", "-ec", line));
         return new Command(words);
@@ -129,7 +128,7 @@ final class Guest implements AutoCloseable {
 
     /** Starts a client of this machine in the guest's network. */
     Command client(String line) throws Exception {
-        List<String> words = words("nsenter --net --target " + pid + " bash -ec");
+        List<String> words = words("nsenter --net --target " + first.inner().pid() + " bash -ec");
         words.add(line);
         return new Command(words);
     }

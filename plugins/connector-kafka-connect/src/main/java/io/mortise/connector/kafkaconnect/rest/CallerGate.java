@@ -94,11 +94,12 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
             @Nullable String user,
             String secret) {
         byte[] bytes = secret.getBytes(UTF_8);
+        InetSocketAddress remote = connection.remote();
         if ((user == null || user.equals(TOKEN)) && administration.authorized(bytes)) {
-            admit(context, request, Caller.OWNER);
+            String host = remote.getAddress().getHostAddress(); // for the audit log
+            admit(context, request, new Caller(Caller.OWNER.principal(), host));
             return;
         }
-        InetSocketAddress remote = connection.remote();
         context.channel().config().setAutoRead(false);
         security.authenticate(
                 new Credentials(user, bytes, "", "http", remote),

@@ -17,6 +17,11 @@
     <name>Mortise tests</name>
     <description>Whole-broker, life-cycle and architecture tests.</description>
 
+    <properties>
+        <!-- All classes share one JVM, and their static fields keep stopped brokers, some 8 MB each. -->
+        <mortise.test.heap>1g</mortise.test.heap>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>

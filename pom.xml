@@ -117,6 +117,8 @@
         <opentelemetry-proto.version>1.9.0-alpha</opentelemetry-proto.version>
         <duckdb.version>1.5.6.0</duckdb.version>
         <kafka-clients-old.version>3.9.2</kafka-clients-old.version>
+        <!-- What kafka-streams is built against; tests only. -->
+        <streams-rocksdb.version>10.1.3</streams-rocksdb.version>
         <paho.version>1.2.5</paho.version>
         <pulsar.version>4.0.0</pulsar.version>
         <aws-sdk.version>2.54.2</aws-sdk.version>
@@ -654,6 +656,21 @@
             <dependency>
                 <groupId>org.apache.kafka</groupId>
                 <artifactId>kafka-tools-api</artifactId>
+                <version>${kafka.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.apache.kafka</groupId>
+                <artifactId>kafka-tools</artifactId>
+                <version>${kafka.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.apache.kafka</groupId>
+                <artifactId>kafka-streams</artifactId>
+                <version>${kafka.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.apache.kafka</groupId>
+                <artifactId>kafka-streams-examples</artifactId>
                 <version>${kafka.version}</version>
             </dependency>
             <dependency>

@@ -3,6 +3,7 @@
 package io.mortise.spi.broker;
 
 import io.mortise.spi.LogId;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.netty.buffer.ByteBuf;
@@ -130,6 +131,29 @@ public interface Partition {
         var placement = new Placement();
         append(batches, expectedLeaderEpoch, origin, level, executor, callback, placement);
         return placement.result();
+    }
+
+    /**
+     * Ends a producer's transaction in this partition by appending its marker. As {@link #append}
+     * otherwise. A marker may be appended again. It is refused as FENCED_PRODUCER if its epoch is
+     * too old, as FENCED_COORDINATOR if its coordinator's is.
+     */
+    default AppendResult endTransaction(
+            TransactionEnd end,
+            int expectedLeaderEpoch,
+            AckLevel level,
+            Executor executor,
+            @Nullable AppendCallback callback) {
+        return AppendResult.refused(
+                new Refusal(Reason.UNSUPPORTED, logId() + " keeps no transactions"));
+    }
+
+    /**
+     * The idempotent and transactional producers that are remembered, in no order. A copy: for
+     * people and for recovery, not for each message.
+     */
+    default List<Producer> producers() {
+        return List.of(); // of a partition that remembers none
     }
 
     /**
@@ -285,6 +309,38 @@ public interface Partition {
      * @param firstOffset of its first record in this partition
      */
     record AbortedTransaction(long producerId, long firstOffset) {}
+
+    /**
+     * How a transaction ends (KIP-98).
+     *
+     * @param commit whether what the producer wrote counts
+     * @param coordinatorEpoch of the coordinator that decided it
+     * @param transactionVersion that the marker keeps to: from 2 on {@code producerEpoch} is above
+     *     that of the transaction's records (KIP-890), before it may be the same
+     */
+    record TransactionEnd(
+            long producerId,
+            short producerEpoch,
+            boolean commit,
+            int coordinatorEpoch,
+            int transactionVersion) {}
+
+    /**
+     * What a partition remembers of a producer.
+     *
+     * @param lastSequence of its last record under that epoch; -1 if there is none
+     * @param lastUseMillis when it last appended, in milliseconds since 1970; after a crash, when
+     *     the log was opened
+     * @param coordinatorEpoch of its last marker; -1 if there is none
+     * @param transactionStartOffset first offset of its open transaction; -1 if it has none
+     */
+    record Producer(
+            long id,
+            short epoch,
+            int lastSequence,
+            long lastUseMillis,
+            int coordinatorEpoch,
+            long transactionStartOffset) {}
 
     /**
      * A part of the log that one storage engine keeps.

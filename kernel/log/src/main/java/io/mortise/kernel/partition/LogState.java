@@ -8,12 +8,15 @@ import io.mortise.kernel.partition.ProducerStates.DuplicateBatch;
 import io.mortise.kernel.partition.ProducerStates.Verdict;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.broker.Partition.EpochEnd;
+import io.mortise.spi.broker.Partition.Producer;
 import io.mortise.spi.record.BatchHeader;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -128,6 +131,12 @@ final class LogState {
         known.producers()
                 .each((id, it) -> last.add(id, it.epoch(), it.lastOffsetBelow(durableEnd)));
         return last;
+    }
+
+    List<Producer> producers() {
+        List<Producer> all = new ArrayList<>();
+        known.producers().each((id, it) -> all.add(it.describe(id)));
+        return all;
     }
 
     void expireProducers(long beforeMillis) {

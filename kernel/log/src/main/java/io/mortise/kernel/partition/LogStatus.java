@@ -9,6 +9,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Partition.AbortedTransaction;
 import io.mortise.spi.broker.Partition.EpochEnd;
+import io.mortise.spi.broker.Partition.Producer;
 import io.mortise.spi.storage.LogStorage;
 
 import org.jspecify.annotations.Nullable;
@@ -97,6 +98,15 @@ final class LogStatus {
         lock.lock();
         try {
             return state.transactions().aborted(from, to);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    List<Producer> producers() {
+        lock.lock();
+        try {
+            return state.producers();
         } finally {
             lock.unlock();
         }

@@ -276,6 +276,28 @@ final class PartitionLog implements TransactionalPartition {
         return placement.result();
     }
 
+    @Override
+    public AppendResult endTransaction(
+            TransactionEnd end,
+            int expectedLeaderEpoch,
+            AckLevel level,
+            Executor executor,
+            @Nullable AppendCallback callback) {
+        var marker =
+                new TransactionMarker(
+                        end.producerId(),
+                        end.producerEpoch(),
+                        end.commit(),
+                        end.coordinatorEpoch());
+        return endTransaction(
+                marker, end.transactionVersion(), expectedLeaderEpoch, level, executor, callback);
+    }
+
+    @Override
+    public List<Producer> producers() {
+        return status.producers();
+    }
+
     private boolean count(Placement placement, ByteBuf batches) {
         Refusal refusal = placement.refusal();
         if (refusal != null) {

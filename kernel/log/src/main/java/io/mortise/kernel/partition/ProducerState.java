@@ -6,6 +6,7 @@ package io.mortise.kernel.partition;
 import io.mortise.kernel.compaction.LastBatches;
 import io.mortise.kernel.partition.ProducerStates.DuplicateBatch;
 import io.mortise.kernel.partition.ProducerStates.Verdict;
+import io.mortise.spi.broker.Partition.Producer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,11 @@ final class ProducerState {
     /** First offset of the open transaction; {@link #NONE_OPEN} if there is none. */
     long openFrom() {
         return openFrom;
+    }
+
+    Producer describe(long id) {
+        int lastSequence = count == 0 ? NO_SEQUENCE : lastSequences[count - 1];
+        return new Producer(id, epoch, lastSequence, lastUseMillis, coordinatorEpoch, openFrom);
     }
 
     void open(long firstOffset) {

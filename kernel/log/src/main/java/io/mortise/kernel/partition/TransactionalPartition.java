@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
 
-/** A partition whose transactions the kernel can end: nobody else writes markers. */
+/** A partition as the kernel's own transactions use it. */
 public interface TransactionalPartition extends Partition {
     /** Bytes of the largest value that the broker may append. */
     int maxPayloadBytes();

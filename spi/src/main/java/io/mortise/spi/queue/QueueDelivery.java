@@ -4,6 +4,7 @@ package io.mortise.spi.queue;
 
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.StoredMessage;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
@@ -28,6 +29,23 @@ public interface QueueDelivery {
 
     /** The message. */
     StoredMessage stored();
+
+    /**
+     * From a {@link TopicQueue}: the index of the partition in which the message has its {@link
+     * StoredMessage#offset}.
+     */
+    default int partition() {
+        return -1; // of a message that is shown without its log
+    }
+
+    /**
+     * Key, value and headers as they lie in the record, the reserved headers among them: a record
+     * of Kafka's format v2 from the key's length on. Borrowed; null for a message that is shown
+     * without its log.
+     */
+    default @Nullable ByteBuf recordFields() {
+        return null;
+    }
 
     /**
      * The same as sessions get messages: its {@link Delivery#deliveryId} is 0, its {@link

@@ -29,6 +29,8 @@ import java.util.function.Consumer;
  *     comes back goes before later ones that nobody has; a delayed one takes its place when it is
  *     due. Not with priorities, and never changed. Retention waits for what such a queue has
  * @param retryDelay how long a message waits that a consumer gave back
+ * @param maxInFlight as many messages may be with consumers, all together; the others wait. -1: any
+ *     number
  */
 public record QueueOptions(
         int deliveryLimit,
@@ -41,7 +43,8 @@ public record QueueOptions(
         int maxPriority,
         boolean keepsDead,
         boolean orderedByKey,
-        RetryDelay retryDelay) {
+        RetryDelay retryDelay,
+        int maxInFlight) {
     /** What a full queue does. */
     public enum Overflow {
         /** The oldest message is dead ({@link DeathReason#OVERFLOW}). */
@@ -94,6 +97,7 @@ public record QueueOptions(
         atLeast(-1, messageTtlMillis, "a time to live");
         atLeast(-1, maxMessages, "a number of messages");
         atLeast(-1, maxBytes, "a number of bytes");
+        atLeast(-1, maxInFlight, "a number of messages in flight");
         atLeast(0, maxPriority, "a highest priority");
         if (maxPriority > MOST_PRIORITIES) {
             throw new IllegalArgumentException(
@@ -103,6 +107,34 @@ public record QueueOptions(
             throw new IllegalArgumentException(
                     "a queue delivers by priority or in the order of each key, not both");
         }
+    }
+
+    /** With any number of messages in flight. */
+    public QueueOptions(
+            int deliveryLimit,
+            boolean singleActiveConsumer,
+            long acknowledgeWithinMillis,
+            long messageTtlMillis,
+            long maxMessages,
+            long maxBytes,
+            Overflow overflow,
+            int maxPriority,
+            boolean keepsDead,
+            boolean orderedByKey,
+            RetryDelay retryDelay) {
+        this(
+                deliveryLimit,
+                singleActiveConsumer,
+                acknowledgeWithinMillis,
+                messageTtlMillis,
+                maxMessages,
+                maxBytes,
+                overflow,
+                maxPriority,
+                keepsDead,
+                orderedByKey,
+                retryDelay,
+                -1);
     }
 
     private static void atLeast(long least, long value, String what) {
@@ -161,6 +193,11 @@ public record QueueOptions(
         return with(it -> it.retryDelay = delay);
     }
 
+    /** See {@code maxInFlight}. */
+    public QueueOptions withMaxInFlight(int messages) {
+        return with(it -> it.maxInFlight = messages);
+    }
+
     private QueueOptions with(Consumer<Draft> change) {
         Draft draft = new Draft(this);
         change.accept(draft);
@@ -180,6 +217,7 @@ public record QueueOptions(
         private boolean keepsDead;
         private boolean orderedByKey;
         private RetryDelay retryDelay;
+        private int maxInFlight;
 
         Draft(QueueOptions from) {
             deliveryLimit = from.deliveryLimit;
@@ -193,6 +231,7 @@ public record QueueOptions(
             keepsDead = from.keepsDead;
             orderedByKey = from.orderedByKey;
             retryDelay = from.retryDelay;
+            maxInFlight = from.maxInFlight;
         }
 
         QueueOptions done() {
@@ -207,7 +246,8 @@ public record QueueOptions(
                     maxPriority,
                     keepsDead,
                     orderedByKey,
-                    retryDelay);
+                    retryDelay,
+                    maxInFlight);
         }
     }
 }

@@ -50,6 +50,11 @@ public interface Queues {
     /** All queues of a tenant that clients declared, in no order. */
     Collection<Queue> all(TenantId tenant);
 
+    /** The queues over topics and partitions; null if the broker has none. Always the same. */
+    default @Nullable TopicQueues topicQueues() {
+        return null;
+    }
+
     /**
      * What became of a declaration.
      *

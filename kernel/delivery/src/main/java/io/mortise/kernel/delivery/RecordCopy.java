@@ -4,6 +4,7 @@
 package io.mortise.kernel.delivery;
 
 import io.mortise.spi.broker.Address;
+import io.netty.buffer.ByteBuf;
 
 /** One record of a log by itself, on its way from one loop to another: see {@link RecordView}. */
 public final class RecordCopy {
@@ -44,6 +45,15 @@ public final class RecordCopy {
         this.headersIndex = headersIndex;
         this.headerCount = headerCount;
         this.brokerBuilt = brokerBuilt;
+    }
+
+    /** Appends the record from the key's length on. */
+    public void writeFields(ByteBuf out) {
+        int rest = keyLength << 1 ^ keyLength >> 31; // a zigzag varint
+        for (; rest >= 0x80; rest >>>= 7) {
+            out.writeByte(rest & 0x7f | 0x80);
+        }
+        out.writeByte(rest).writeBytes(bytes);
     }
 
     /** What it takes in memory, about. */

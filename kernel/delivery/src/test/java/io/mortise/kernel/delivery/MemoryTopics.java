@@ -341,7 +341,12 @@ public final class MemoryTopics implements Topics, SessionStorage {
 
     @Override
     public CompletionStage<Void> delete(TopicId id) {
-        throw new UnsupportedOperationException();
+        Topic gone = find(id);
+        if (gone != null) {
+            topics.remove(gone.name());
+            listeners.forEach(each -> each.executor.execute(() -> each.listener.deleted(gone)));
+        }
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

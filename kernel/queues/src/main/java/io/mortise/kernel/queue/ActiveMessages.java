@@ -251,6 +251,9 @@ final class ActiveMessages extends MessageSource {
 
     /** Gives a message to a consumer that has room; where keys keep their order, it may go. */
     private boolean hand(@Nullable ReadyQueue from, RecordView record) {
+        if (queue().limits().saturated()) {
+            return false;
+        }
         AttachedConsumer holder = order == null ? null : order.holder(record.offset());
         boolean taken = true;
         if (holder == null) {

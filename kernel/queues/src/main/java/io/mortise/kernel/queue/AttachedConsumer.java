@@ -200,6 +200,18 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         unsettled.move(from, offset, to, there);
     }
 
+    /** What it has of {@code source} is its no more, and does not come back. */
+    void revoke(MessageSource source) {
+        for (int at = unsettled.next(0); at >= 0; at = unsettled.next(at + 1)) {
+            if (unsettled.source(at).equals(source)) {
+                long tag = unsettled.tag(at);
+                acknowledge(at);
+                end.execute(() -> end.overdue(tag));
+            }
+        }
+        dispatcher().consumers().changed(this);
+    }
+
     // By when.
 
     private void renew(int at, long millis) {
@@ -320,7 +332,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         }
         RecordCopy copy = record.copy();
         int returns = source.returns(offset);
-        deliveryBatch.add(copy, returns, source.death(offset));
+        deliveryBatch.add(copy, source.key().index(), returns, source.death(offset));
         if (returns != 0) {
             queue.counters().redelivered.add(1);
         }

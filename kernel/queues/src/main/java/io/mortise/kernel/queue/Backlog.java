@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.queue;
 
+import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.queue.StoredQueue.Place;
 import io.mortise.spi.broker.Partition;
@@ -106,6 +107,19 @@ final class Backlog {
         return progress.cut(end);
     }
 
+    /** See {@link io.mortise.spi.queue.TopicQueue#seek}; {@code offset} lies in the log. */
+    void seek(Feed feed, long offset) {
+        active.dispatcher().consumers().revoke(active);
+        active.cut(0);
+        if (dead != null) {
+            dead.dispatcher().consumers().revoke(dead);
+            dead.cut(0);
+        }
+        active.inFlight().cut(0);
+        progress.beginAt(feed, offset);
+        active.retell();
+    }
+
     /** Whether nothing is left, alive or dead. */
     private boolean empty() {
         boolean none = dead == null || dead.size() == 0 && !dead.listed;
@@ -125,6 +139,7 @@ final class Backlog {
         return empty()
                 && progress.feed() != null
                 && !progress.behind()
+                && !progress.beforeStart(progress.feed().committed())
                 && active.inFlight().handed() <= progress.looked()
                 && !queue.idleMark().beyond(key, progress.looked());
     }

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.queue;
 
+import io.mortise.kernel.delivery.RecordCopy;
 import io.mortise.kernel.delivery.RecordView;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Delivery;
@@ -11,6 +12,8 @@ import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,7 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     private @Nullable AttachedConsumer attached;
 
     private @Nullable RecordView view;
+    private @Nullable ByteBuf fields;
     private int refusals;
     private boolean blocked;
     private volatile boolean active = true;
@@ -38,6 +42,8 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     // The message that is shown.
     private long tag;
     private int returns;
+    private int partition;
+    private @Nullable RecordCopy record;
     private @Nullable DeathReason death;
 
     ConsumerEnd(ConsumerSpec spec, QueueListener listener) {
@@ -95,7 +101,9 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
             tag = deliveryBatch.firstTag + i;
             returns = deliveryBatch.returns(i);
             death = deliveryBatch.death(i);
-            shown.load(deliveryBatch.messages.get(i), deliveryBatch.nowMillis);
+            partition = deliveryBatch.partition(i);
+            record = deliveryBatch.messages.get(i);
+            shown.load(record, deliveryBatch.nowMillis);
             lastTaken = tag; // it may cancel from within
             if (!listener.deliver(this)) {
                 lastTaken--;
@@ -104,6 +112,8 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
             }
         }
         shown.clear();
+        record = null;
+        fields = null;
         if (!closed) {
             listener.flush();
             want(ConsumerCommands.Kind.TAKEN, lastTaken);
@@ -165,6 +175,21 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
             throw new IllegalStateException("a delivery is valid only while it is shown");
         }
         return view;
+    }
+
+    @Override
+    public int partition() {
+        return partition;
+    }
+
+    @Override
+    public ByteBuf recordFields() {
+        if (record == null) {
+            throw new IllegalStateException("a delivery is valid only while it is shown");
+        }
+        fields = fields == null ? Unpooled.buffer(record.sizeBytes()) : fields.clear();
+        record.writeFields(fields);
+        return fields;
     }
 
     @Override

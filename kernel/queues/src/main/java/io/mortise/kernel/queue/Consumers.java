@@ -138,6 +138,11 @@ final class Consumers {
         all.forEach(each -> each.moved(from, offset, to, there));
     }
 
+    /** See {@link AttachedConsumer#revoke}. */
+    void revoke(MessageSource source) {
+        all.forEach(each -> each.revoke(source));
+    }
+
     void cancelled(AttachedConsumer consumer) {
         if (consumer.equals(active)) {
             active = null;

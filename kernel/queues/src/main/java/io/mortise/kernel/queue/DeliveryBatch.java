@@ -30,6 +30,9 @@ final class DeliveryBatch {
      */
     private int[] returns = new int[4];
 
+    /** The index of each one's partition. */
+    private int[] partitions = new int[4];
+
     /** Why each is dead; null if they live. */
     private @Nullable List<DeathReason> deaths;
 
@@ -41,18 +44,24 @@ final class DeliveryBatch {
         this.nowMillis = nowMillis;
     }
 
-    void add(RecordCopy message, int cameBack, @Nullable DeathReason death) {
+    void add(RecordCopy message, int partition, int cameBack, @Nullable DeathReason death) {
         int at = messages.size();
         if (at == returns.length) {
             returns = Arrays.copyOf(returns, 2 * at);
+            partitions = Arrays.copyOf(partitions, 2 * at);
         }
         returns[at] = cameBack;
+        partitions[at] = partition;
         messages.add(message);
         if (death != null) {
             deaths = deaths == null ? new ArrayList<>(4) : deaths;
             deaths.add(death);
         }
         bytes += message.sizeBytes();
+    }
+
+    int partition(int at) {
+        return partitions[at];
     }
 
     int returns(int at) {

@@ -26,11 +26,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /** A queue as others see it: passes what is asked on to its lane. Any thread. */
-public final class NamedQueue implements Queue {
+public sealed class NamedQueue implements Queue permits SourcedQueue {
     private final QueueReader reader;
 
-    NamedQueue(String key, QueueSpec spec, QueueLane lane) {
-        this.reader = new QueueReader(key, spec, lane);
+    NamedQueue(QueueReader reader) {
+        this.reader = reader;
+    }
+
+    QueueReader reader() {
+        return reader;
     }
 
     private QueueNotes notes() {
@@ -106,7 +110,7 @@ public final class NamedQueue implements Queue {
     }
 
     /** Unless the queue was deleted meanwhile. */
-    private <T> void complete(RepliedStage<T> reply, T value, @Nullable Refusal refusal) {
+    <T> void complete(RepliedStage<T> reply, T value, @Nullable Refusal refusal) {
         reply.complete(value, refusal == null ? gone() : refusal);
     }
 

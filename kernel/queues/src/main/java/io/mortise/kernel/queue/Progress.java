@@ -27,6 +27,9 @@ final class Progress {
     /** Where it stands without a feed. */
     private long looked;
 
+    /** Nothing below is the queue's, though its feed may still offer it. */
+    private long first;
+
     Progress(QueueReader queue, Place from) {
         this.queue = queue;
         this.looked = from.looked;
@@ -44,6 +47,20 @@ final class Progress {
         if (looked < opened.committed()) {
             behind = new CatchUpReader(queue, opened, looked, 0);
         }
+    }
+
+    /** Forgets how far it came: the queue's messages are those from {@code offset} on. */
+    void beginAt(Feed opened, long offset) {
+        end();
+        behind = null;
+        doneBefore = new Offsets();
+        first = offset;
+        follow(opened, offset);
+    }
+
+    /** Whether an offset lies below where it was told to begin. */
+    boolean beforeStart(long offset) {
+        return offset < first;
     }
 
     /** Where the last leader's time ended: the log may have lost its end with the power. */
@@ -82,7 +99,7 @@ final class Progress {
         if (behind != null) {
             return behind.next();
         }
-        return feed == null ? looked : feed.committed();
+        return feed == null ? looked : Math.max(first, feed.committed());
     }
 
     /**

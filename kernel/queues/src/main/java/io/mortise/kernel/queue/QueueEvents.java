@@ -13,6 +13,7 @@ import io.mortise.spi.TopicId;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueOptions.Overflow;
 import io.mortise.spi.queue.QueueOptions.RetryDelay;
+import io.mortise.spi.queue.QueueSource;
 import io.mortise.spi.queue.QueueSpec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -50,6 +51,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
     private static final byte ORDERED_BY_KEY = 1;
 
     private static final byte RETRY_DELAY = 2;
+    private static final byte MAX_IN_FLIGHT = 4;
 
     private static final OffsetsByLevel NONE_DEAD = new OffsetsByLevel();
     private static final int NUMBER_INDEX = 1;
@@ -74,7 +76,11 @@ final class QueueEvents implements StateCodec<QueueRecord> {
     // What the lanes append.
 
     /** Everything; what was noted before is void. */
-    static ByteBuf state(QueueSpec spec, Collection<String> filters, Backlogs backlogs) {
+    static ByteBuf state(
+            QueueSpec spec,
+            @Nullable QueueSource source,
+            Collection<String> filters,
+            Backlogs backlogs) {
         ByteBuf out = Unpooled.buffer().writeByte(STATE).writeLong(0).writeInt(0);
         writeSpec(out, spec);
         out.writeInt(filters.size());
@@ -82,6 +88,9 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         out.writeInt(backlogs.size());
         backlogs.busy().forEach(each -> writeAll(out, each));
         backlogs.noteResting((partition, looked) -> writeIdle(out, partition, looked));
+        if (source != null) {
+            writePartition(out, new PartitionKey(source.topic(), source.partition()));
+        }
         return out;
     }
 
@@ -328,6 +337,10 @@ final class QueueEvents implements StateCodec<QueueRecord> {
             queue.filters.add(readText(in));
         }
         readPlaces(queue, in);
+        if (in.isReadable()) {
+            PartitionKey source = readPartition(in);
+            queue.source = new QueueSource(source.topic(), source.index());
+        }
         return queue;
     }
 
@@ -373,10 +386,17 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         out.writeByte(options.maxPriority()).writeBoolean(options.keepsDead());
         RetryDelay delay = options.retryDelay();
         boolean delays = !delay.equals(RetryDelay.NONE);
-        out.writeByte((options.orderedByKey() ? ORDERED_BY_KEY : 0) | (delays ? RETRY_DELAY : 0));
+        boolean bounded = options.maxInFlight() >= 0;
+        out.writeByte(
+                (options.orderedByKey() ? ORDERED_BY_KEY : 0)
+                        | (delays ? RETRY_DELAY : 0)
+                        | (bounded ? MAX_IN_FLIGHT : 0));
         if (delays) {
             out.writeLong(delay.millis()).writeLong(delay.mostMillis());
             out.writeBoolean(delay.released()).writeBoolean(delay.failed());
+        }
+        if (bounded) {
+            out.writeInt(options.maxInFlight());
         }
     }
 
@@ -399,7 +419,9 @@ final class QueueEvents implements StateCodec<QueueRecord> {
                         ? RetryDelay.NONE
                         : new RetryDelay(
                                 in.readLong(), in.readLong(), in.readBoolean(), in.readBoolean());
-        return known.withOrderedByKey((more & ORDERED_BY_KEY) != 0).withRetryDelay(delay);
+        return known.withOrderedByKey((more & ORDERED_BY_KEY) != 0)
+                .withRetryDelay(delay)
+                .withMaxInFlight((more & MAX_IN_FLIGHT) == 0 ? -1 : in.readInt());
     }
 
     private static ByteBuf writePartition(ByteBuf out, PartitionKey partition) {

@@ -68,9 +68,14 @@ final class QueueLimits {
         }
     }
 
-    /** It could not be told what is acknowledged, if many more gaps opened. */
+    /** Whether consumers have as many messages as they may. */
+    boolean saturated() {
+        return options.maxInFlight() >= 0 && inFlight >= options.maxInFlight();
+    }
+
+    /** That, or it could not be told what is acknowledged if many more gaps opened. */
     boolean full() {
-        return stateBytes > MOST_STATE_BYTES && inFlight > 0;
+        return saturated() || stateBytes > MOST_STATE_BYTES && inFlight > 0;
     }
 
     /** So many more messages wait. */

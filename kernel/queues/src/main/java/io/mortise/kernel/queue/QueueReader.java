@@ -13,8 +13,11 @@ import io.mortise.kernel.delivery.Target;
 import io.mortise.kernel.queue.StoredQueue.Place;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.queue.QueueOptions;
+import io.mortise.spi.queue.QueueSource;
 import io.mortise.spi.queue.QueueSpec;
+import io.mortise.spi.queue.TopicQueue;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One queue on its lane: the feeds of its {@link QueueFilters} tell what belongs to it, a {@link
@@ -30,6 +34,10 @@ import java.util.List;
  */
 final class QueueReader implements CatchUpReader.Taker {
     private final QueueLane lane;
+
+    /** Null: it reads wherever its filters match. */
+    private final @Nullable QueueSource source;
+
     private final QueueNotes notes;
     private final IdleMark idleMark;
     private final QueueFilters filters;
@@ -47,7 +55,8 @@ final class QueueReader implements CatchUpReader.Taker {
     private @Nullable Intake intake;
     private boolean ended;
 
-    QueueReader(String key, QueueSpec spec, QueueLane lane) {
+    QueueReader(String key, QueueSpec spec, @Nullable QueueSource source, QueueLane lane) {
+        this.source = source;
         this.spec = spec;
         this.lane = lane;
         this.notes = new QueueNotes(this, key, spec.durable());
@@ -168,6 +177,38 @@ final class QueueReader implements CatchUpReader.Taker {
         filters.begin(first, () -> notes.begin(then));
     }
 
+    /**
+     * The same for a queue over a topic.
+     *
+     * @param everything matches every address of the topic
+     * @param starts the first offset of each partition, by index
+     */
+    void begin(AddressFilter everything, Map<Integer, Long> starts, QueueNotes.Confirmation then) {
+        join();
+        filters.resume(List.of(everything.text()));
+        for (Feed feed : filters.feeds()) {
+            if (reads(feed.key())) {
+                seek(feed, starts.getOrDefault(feed.key().index(), TopicQueue.EARLIEST));
+            }
+        }
+        notes.begin(then);
+    }
+
+    /** See {@link TopicQueue#seek}. */
+    void seek(Feed feed, long offset) {
+        Partition log = feed.partition();
+        long end = offset == TopicQueue.LATEST ? log.lastStableOffset() : log.highWatermark();
+        Backlog backlog = backlog(feed.key());
+        backlog.seek(feed, Math.max(log.logStartOffset(), Math.min(offset, end)));
+        goOn(backlog);
+    }
+
+    /** Whether a partition's messages may be its. */
+    boolean reads(PartitionKey partition) {
+        return source == null
+                || source.topic().equals(partition.topic()) && source.includes(partition.index());
+    }
+
     private void join() {
         lane.delivery().join(this);
         lane.holds().join(this);
@@ -220,6 +261,9 @@ final class QueueReader implements CatchUpReader.Taker {
 
     /** A topic that it knows nothing of was made after its filters were added. */
     private void takeUp(Feed feed) {
+        if (!reads(feed.key())) {
+            return;
+        }
         Backlog known = backlogs.get(feed.key());
         if (known == null) {
             known = backlog(feed.key());
@@ -271,9 +315,12 @@ final class QueueReader implements CatchUpReader.Taker {
 
     // Against retention.
 
-    /** Whether retention waits for it: not for the broker's own, which are like sessions. */
+    /**
+     * Whether retention waits for it: not for those over a topic, nor for the broker's own, which
+     * are like sessions.
+     */
     boolean retains() {
-        return !ended && !spec.name().startsWith("$");
+        return !ended && source == null && !spec.name().startsWith("$");
     }
 
     /** How it stands in each partition that it knows of. */
@@ -295,7 +342,9 @@ final class QueueReader implements CatchUpReader.Taker {
     public void offer(Feed feed, RecordView record, Target target, boolean early) {
         Backlog backlog = backlogs.get(feed.key());
         boolean wanted = backlog != null && !early && !backlog.progress().behind() && !ended;
-        if (wanted && filters.own(backlog, record)) {
+        if (wanted
+                && !backlog.progress().beforeStart(record.offset())
+                && filters.own(backlog, record)) {
             intake().count(record);
             backlog.active().arrive(record, true);
             if (backlog.active().listed && dispatcher().consumers().room()) {
@@ -415,7 +464,7 @@ final class QueueReader implements CatchUpReader.Taker {
 
     /** Everything that is to outlive the process. */
     ByteBuf state() {
-        return QueueEvents.state(spec, filters.grownTexts(), backlogs);
+        return QueueEvents.state(spec, source, filters.grownTexts(), backlogs);
     }
 
     /** Has a start look at less, and forgets topics that are gone. */

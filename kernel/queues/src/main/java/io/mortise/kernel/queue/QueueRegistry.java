@@ -13,8 +13,10 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.queue.Queue;
+import io.mortise.spi.queue.QueueSource;
 import io.mortise.spi.queue.QueueSpec;
 import io.mortise.spi.queue.Queues;
+import io.mortise.spi.queue.TopicQueues;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /**
  * The queues of this node. {@link #start} finds what an earlier run kept; until then, and after
@@ -55,12 +58,14 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     private final StateLog<QueueRecord> log;
     private final Map<LaneKey, QueueLane> lanes = new ConcurrentHashMap<>();
     private final Map<String, NamedQueue> queues = new ConcurrentHashMap<>();
+    private final SourcedQueues topicQueues;
     private volatile boolean open;
     private @Nullable Registration tidying;
 
     /** Nothing is there before {@link #start}. */
     public QueueRegistry(DeliveryServices services, Metrics metrics) {
         this.services = services;
+        this.topicQueues = new SourcedQueues(this, services.topics());
         this.counters = new QueueCounters(metrics, this::oldestSeconds);
         this.log = new StateLog<>("__mortise_queues", events, services, new StateCounters(metrics));
     }
@@ -94,7 +99,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
 
     private void resume(String key, @Nullable StoredQueue stored) {
         if (stored != null) {
-            NamedQueue made = make(key, stored.spec);
+            NamedQueue made = make(key, stored.spec, stored.source);
             queues.put(key, made);
             made.resume(stored);
         }
@@ -135,7 +140,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
         log.tidy();
     }
 
-    private NamedQueue make(String key, QueueSpec spec) {
+    private NamedQueue make(String key, QueueSpec spec, @Nullable QueueSource source) {
         LaneKey at = new LaneKey(spec.tenant(), log.shard(key).index % LANES);
         QueueLane lane =
                 lanes.computeIfAbsent(
@@ -143,7 +148,8 @@ public final class QueueRegistry implements Queues, AutoCloseable {
                         any ->
                                 new QueueLane(
                                         services, spec.tenant(), log, counters, queues::remove));
-        return new NamedQueue(key, spec, lane);
+        QueueReader reader = new QueueReader(key, spec, source, lane);
+        return source == null ? new NamedQueue(reader) : new SourcedQueue(reader, source);
     }
 
     @Override
@@ -162,22 +168,38 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     /** The same for the broker itself. */
     public CompletionStage<Declared> declareAny(
             QueueSpec spec, Collection<AddressFilter> filters, Executor executor) {
+        return declare(
+                spec.name(), spec, null, (made, then) -> made.begin(filters, then), executor);
+    }
+
+    /**
+     * Finds a queue or makes it.
+     *
+     * @param name by which it is found
+     * @param begin starts one that is new
+     */
+    CompletionStage<Declared> declare(
+            String name,
+            QueueSpec spec,
+            @Nullable QueueSource source,
+            BiConsumer<NamedQueue, QueueNotes.Confirmation> begin,
+            Executor executor) {
         RepliedStage<Declared> reply = new RepliedStage<>(executor);
         if (!open) {
             reply.refuse(Reason.NOT_READY, "queues are not open yet, or no more");
             return reply.stage();
         }
-        if (!ledHere(spec.tenant(), spec.name())) {
+        if (!ledHere(spec.tenant(), name)) {
             reply.refuse(Reason.NOT_LEADER, "queue '" + spec.name() + "' belongs to another node");
             return reply.stage();
         }
         boolean[] created = new boolean[1];
         NamedQueue queue =
                 queues.computeIfAbsent(
-                        StateLog.key(spec.tenant(), spec.name()),
+                        StateLog.key(spec.tenant(), name),
                         key -> {
-                            NamedQueue made = make(key, spec);
-                            made.begin(filters, it -> reply.complete(new Declared(made, true), it));
+                            NamedQueue made = make(key, spec, source);
+                            begin.accept(made, it -> reply.complete(new Declared(made, true), it));
                             created[0] = true;
                             return made;
                         });
@@ -185,6 +207,16 @@ public final class QueueRegistry implements Queues, AutoCloseable {
             queue.whenDurable(refusal -> reply.complete(new Declared(queue, false), refusal));
         }
         return reply.stage();
+    }
+
+    /** Whether queues may be declared. */
+    boolean open() {
+        return open;
+    }
+
+    @Override
+    public TopicQueues topicQueues() {
+        return topicQueues;
     }
 
     @Override
@@ -201,7 +233,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     public Collection<Queue> all(TenantId tenant) {
         return every().stream()
                 .filter(it -> it.spec().tenant().equals(tenant))
-                .filter(it -> !it.spec().name().startsWith(OWN))
+                .filter(it -> !(it instanceof SourcedQueue) && !it.spec().name().startsWith(OWN))
                 .map(Queue.class::cast)
                 .toList();
     }

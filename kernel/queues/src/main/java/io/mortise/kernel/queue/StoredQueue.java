@@ -5,6 +5,7 @@ package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.spi.queue.QueueOptions;
+import io.mortise.spi.queue.QueueSource;
 import io.mortise.spi.queue.QueueSpec;
 import io.netty.buffer.ByteBuf;
 
@@ -107,6 +108,10 @@ final class StoredQueue {
     }
 
     QueueSpec spec;
+
+    /** Null: it is no queue over a topic. */
+    @Nullable QueueSource source;
+
     final Set<String> filters = new LinkedHashSet<>();
     final Map<PartitionKey, Place> places = new HashMap<>();
 

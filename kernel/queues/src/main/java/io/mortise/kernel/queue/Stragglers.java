@@ -26,7 +26,8 @@ final class Stragglers {
         return dead == null ? next : first(next, dead.reasons().next(from));
     }
 
-    private long nextAlive(long from) {
+    /** The same of those that are not dead. */
+    long nextAlive(long from) {
         long next = first(active.lines().next(from), active.inFlight().inFlight().next(from));
         MessageAttributes messageAttributes = active.messageAttributes();
         return messageAttributes == null ? next : first(next, messageAttributes.dues.next(from));

@@ -136,12 +136,18 @@ final class UnsettledMessages {
         return offsets[at];
     }
 
-    /** The entry's partition; it is settled. */
-    MessageSource remove(int at) {
+    /** The entry's partition. */
+    MessageSource source(int at) {
         MessageSource source = shelves[at];
         if (source == null) {
             throw new IllegalStateException("tag " + tags[at] + " is settled");
         }
+        return source;
+    }
+
+    /** The same; it is settled. */
+    MessageSource remove(int at) {
+        MessageSource source = source(at);
         shelves[at] = null;
         size--;
         if (size == 0) {

@@ -14,6 +14,8 @@
  *       KeyOrderTest}, {@code QueueModelTest}).
  *   <li>A dead letter that is kept stays until somebody has handled it ({@code DeadLettersTest}).
  *   <li>One message that nobody acknowledges does not keep a whole log ({@code StragglersTest}).
+ *   <li>A queue over a topic has exactly its messages from the start offsets on ({@code
+ *       TopicQueueTest}).
  *   <li>Delays and deadlines are kept, none early ({@code QueueTimesTest}).
  * </ul>
  */

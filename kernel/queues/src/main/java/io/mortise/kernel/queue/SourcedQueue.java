@@ -1,0 +1,140 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.queue;
+
+import io.mortise.kernel.delivery.Feed;
+import io.mortise.kernel.routing.TopicNames;
+import io.mortise.spi.Reason;
+import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.queue.QueueFilter;
+import io.mortise.spi.queue.QueueSource;
+import io.mortise.spi.queue.TopicQueue;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** A queue over a topic or one partition, as others see it. Any thread. */
+final class SourcedQueue extends NamedQueue implements TopicQueue {
+    private final QueueSource source;
+
+    SourcedQueue(QueueReader reader, QueueSource source) {
+        super(reader);
+        this.source = source;
+    }
+
+    /** It is new, and begins at these offsets, by partition. */
+    void begin(Topic topic, Map<Integer, Long> starts, QueueNotes.Confirmation then) {
+        var everything =
+                new AddressFilter(
+                        TopicNames.keyIsAddress(topic.name()) ? "#" : topic.name() + "/#");
+        reader().lane().execute(() -> reader().begin(everything, starts, then));
+    }
+
+    @Override
+    public QueueSource source() {
+        return source;
+    }
+
+    /** Also goes when its topic has gone, and forgets what retention took. */
+    @Override
+    void tidy() {
+        QueueLane lane = reader().lane();
+        if (lane.services().topics().find(source.topic()) == null) {
+            delete(false, false, lane::execute);
+        } else {
+            lane.execute(this::forgetDeleted);
+            super.tidy();
+        }
+    }
+
+    private void forgetDeleted() {
+        for (Backlog each : reader().backlogs().busy()) {
+            Feed feed = each.progress().feed();
+            if (feed != null && !reader().ended()) {
+                each.active().lines().remove(0, feed.partition().logStartOffset());
+            }
+        }
+    }
+
+    @Override
+    public CompletionStage<List<Position>> positions(Executor executor) {
+        return ask(
+                executor,
+                reply -> {
+                    forgetDeleted();
+                    reply.complete(
+                            feeds().stream()
+                                    .map(this::position)
+                                    .sorted(Comparator.comparingInt(Position::partition))
+                                    .toList());
+                });
+    }
+
+    private List<Feed> feeds() {
+        return reader().filters().feeds().stream().filter(it -> reader().reads(it.key())).toList();
+    }
+
+    private Position position(Feed feed) {
+        Backlog backlog = reader().backlog(feed.key());
+        Partition log = feed.partition();
+        long end = log.highWatermark();
+        long unread = Math.max(backlog.progress().looked(), log.logStartOffset());
+        long unsettled = backlog.active().size();
+        long first = new Stragglers(backlog).nextAlive(0);
+        Offsets done = backlog.progress().doneBefore();
+        for (long at = done.next(unread); at >= 0 && at < end; at = done.next(at + 1)) {
+            if (at == unread) {
+                unread++;
+            } else {
+                unsettled--;
+            }
+        }
+        unread = Math.min(unread, end);
+        return new Position(
+                log.index(),
+                first < 0 ? unread : Math.min(first, unread),
+                unsettled + end - unread,
+                end);
+    }
+
+    @Override
+    public CompletionStage<Void> seek(int partition, long offset, Executor executor) {
+        return this.<Void>ask(
+                executor,
+                reply -> {
+                    for (Feed feed : feeds()) {
+                        if (feed.key().index() == partition) {
+                            reader().seek(feed, offset);
+                            reader().notes().whenDurable(it -> complete(reply, null, it));
+                            return;
+                        }
+                    }
+                    reply.refuse(
+                            Reason.NOT_READY,
+                            "queue '" + spec().name() + "' reads no partition " + partition);
+                });
+    }
+
+    @Override
+    public CompletionStage<Void> addFilter(QueueFilter filter, Executor executor) {
+        return refuseFilter(executor);
+    }
+
+    @Override
+    public CompletionStage<Void> removeFilter(QueueFilter filter, Executor executor) {
+        return refuseFilter(executor);
+    }
+
+    private CompletionStage<Void> refuseFilter(Executor executor) {
+        RepliedStage<Void> reply = new RepliedStage<>(executor);
+        reply.refuse(
+                Reason.UNSUPPORTED,
+                "queue '" + spec().name() + "' has all messages of its topic, and no filters");
+        return reply.stage();
+    }
+}

@@ -1,0 +1,54 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.spi.queue;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * A queue of all messages of one topic, or of one of its partitions, from given offsets on: what
+ * Kafka calls a share partition. Retention does not wait for it, so its messages keep their {@link
+ * QueueDelivery#partition partition} and offset. It is deleted some seconds after its topic. Adding
+ * or removing a filter is refused as {@code UNSUPPORTED}.
+ */
+@ProviderType
+public interface TopicQueue extends Queue {
+    /** As a start offset: the first record that the partition has. */
+    long EARLIEST = 0;
+
+    /** As a start offset: the last stable offset. */
+    long LATEST = Long.MAX_VALUE;
+
+    /** What it reads. */
+    QueueSource source();
+
+    /**
+     * How it stands in each of its partitions that is led here, by index. What was settled before
+     * by the same thread is in.
+     */
+    CompletionStage<List<Position>> positions(Executor executor);
+
+    /**
+     * Begins anew in one partition: everything from {@code offset} on is delivered as if it had
+     * never been, and nothing below. Consumers hear {@link QueueListener#overdue} for what they had
+     * of that partition.
+     *
+     * @param offset outside the log: its nearer end
+     * @return completes once it holds; of a durable queue it outlives kill -9 then. Refused as
+     *     {@code NOT_READY} if the queue reads no such partition now
+     */
+    CompletionStage<Void> seek(int partition, long offset, Executor executor);
+
+    /**
+     * How a queue stands in one partition.
+     *
+     * @param firstUnsettled the lowest offset that is not settled; {@code endOffset} if all are
+     * @param unsettled messages that wait, are not due or are with consumers; of what the queue has
+     *     not read yet every offset counts
+     * @param endOffset the partition's high watermark
+     */
+    record Position(int partition, long firstUnsettled, long unsettled, long endOffset) {}
+}

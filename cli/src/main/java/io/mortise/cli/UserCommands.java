@@ -13,6 +13,7 @@ import picocli.CommandLine.Parameters;
 
 import java.io.Console;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 
 /** {@code user ...}. */
@@ -24,6 +25,7 @@ import java.nio.charset.StandardCharsets;
             UserCommands.List.class,
             UserCommands.Put.class,
             UserCommands.Role.class,
+            UserCommands.SigningSecret.class,
             UserCommands.Delete.class
         })
 final class UserCommands {
@@ -33,6 +35,26 @@ final class UserCommands {
 
     private static void putRole(ObjectNode body, String role) {
         body.put("role", role.equalsIgnoreCase("none") ? null : role);
+    }
+
+    private static void explainFirst(PrintWriter out, String name) {
+        out.println(
+                """
+
+                This is the first user. Until now everybody could do everything; from now on clients
+                may do only what a rule allows, and there is no rule yet:
+
+                  mortise acl add --user ANONYMOUS --resource all '*'    # clients without a password go on as before
+                  mortise acl add --user %s --resource all '*'    # this user may do everything
+
+                Whoever owns the data directory can always use these commands.\
+                """
+                        .formatted(quoted(name)));
+    }
+
+    /** As a shell takes it. */
+    private static String quoted(String name) {
+        return name.matches("[A-Za-z0-9_.@-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
     }
 
     @Command(name = "list", description = "Lists users.")
@@ -102,23 +124,7 @@ final class UserCommands {
                                 """);
                 return;
             }
-            out().println(
-                            """
-
-                            This is the first user. Until now everybody could do everything; from now on clients
-                            may do only what a rule allows, and there is no rule yet:
-
-                              mortise acl add --user ANONYMOUS --resource all '*'    # clients without a password go on as before
-                              mortise acl add --user %s --resource all '*'    # this user may do everything
-
-                            Whoever owns the data directory can always use these commands.\
-                            """
-                                    .formatted(quoted(name)));
-        }
-
-        /** As a shell takes it. */
-        private static String quoted(String name) {
-            return name.matches("[A-Za-z0-9_.@-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+            explainFirst(out(), name);
         }
 
         private String password() {
@@ -166,6 +172,44 @@ final class UserCommands {
             putRole(body, role);
             broker.send("PUT", "/users/" + encoded(name), body);
             out().println("user '" + name + "' has the role " + role);
+        }
+    }
+
+    @Command(
+            name = "signing-secret",
+            description =
+                    "Gives a user the secret with which RocketMQ clients sign (their secret key),"
+                            + " and prints it. Adds the user if there is none. Unlike a password it"
+                            + " is stored as it is.")
+    static final class SigningSecret extends BrokerCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        @Option(names = "--stdin", description = "Reads it from standard input instead.")
+        private boolean stdin;
+
+        @Option(names = "--remove", description = "Takes it away.")
+        private boolean remove;
+
+        @Override
+        void run(ControlClient broker) {
+            if (stdin && remove) {
+                throw CommandFailure.misused("--remove takes no secret");
+            }
+            var body = ControlClient.MAPPER.createObjectNode();
+            if (stdin || remove) {
+                body.put("signingSecret", remove ? null : Put.fromStdin());
+            } else {
+                body.put("generateSigningSecret", true);
+            }
+            JsonNode answer = broker.send("PUT", "/users/" + encoded(name), body);
+            out().println("user '" + name + "' has " + (remove ? "no" : "a") + " signing secret");
+            if (answer.has("signingSecret")) {
+                out().println("secret: " + text(answer, "signingSecret") + " (not shown again)");
+            }
+            if (answer.path("first").asBoolean()) {
+                explainFirst(out(), name);
+            }
         }
     }
 

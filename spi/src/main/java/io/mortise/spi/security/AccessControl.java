@@ -32,6 +32,11 @@ public interface AccessControl {
     /** All rules of a tenant, in order of id. */
     List<AccessRule> rules(TenantId tenant);
 
+    /** Why nothing can ever match a rule, in words for who wrote it; null if something can. */
+    default @Nullable String fault(AccessRule rule) {
+        return null;
+    }
+
     /**
      * Takes rules away and adds others, all at once. One that is gone already, or is there already,
      * is no error.

@@ -48,6 +48,50 @@ public interface Security {
         executor.execute(() -> callback.completed(null, refusal));
     }
 
+    /** Whether a {@link BearerAuthenticator} is started. */
+    default boolean acceptsTokens() {
+        return false;
+    }
+
+    /** Whether a {@link ProofAuthenticator} is started. */
+    default boolean acceptsProofs() {
+        return false;
+    }
+
+    /**
+     * Begins a login by SCRAM. Does not block.
+     *
+     * @param claimed with the user's name and no password
+     * @return null unless it {@link #acceptsProofs}
+     */
+    default @Nullable ScramLogin scram(Credentials claimed, ScramMechanism mechanism) {
+        return null;
+    }
+
+    /**
+     * Logs in a client that has signed a request with its user's {@linkplain
+     * StoredCredential#signingSecret signing secret}. Told as {@link #authenticate} tells, which
+     * includes what becomes of a name that nobody has. Further requests of the connection need only
+     * {@link #signingKey}.
+     *
+     * @param claimed with the user's name and no password
+     * @param signature HMAC-SHA1 under the secret's UTF-8; as {@code signed} lent until completion
+     */
+    default void verify(
+            Credentials claimed,
+            byte[] signature,
+            byte[] signed,
+            Executor executor,
+            AuthenticationCallback callback) {
+        Refusal refusal = new Refusal(Reason.UNSUPPORTED, "this broker has no signing secrets");
+        executor.execute(() -> callback.completed(null, refusal));
+    }
+
+    /** The key of a user whom {@link #verify} has let in; that of any other verifies nothing. */
+    default SigningKey signingKey(Principal principal) {
+        return (_, _) -> false;
+    }
+
     /**
      * Whether the rules let {@code principal} do it, from this node's image, without blocking. Deny
      * wins; without a matching rule the answer is no, but yes while there are no users and no rules

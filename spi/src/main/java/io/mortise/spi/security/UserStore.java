@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /**
  * Users as committed in the metadata; reads are from this node's image and never block. Any thread.
@@ -30,6 +32,32 @@ public interface UserStore {
     /** Adds or replaces a user; completes when committed. */
     CompletionStage<Void> put(StoredUser user);
 
+    /**
+     * Adds, changes or removes a user by what it is now; completes when committed.
+     *
+     * @param change from the credential to the new one, null standing for no user. Called on the
+     *     metadata thread, maybe again; a {@link io.mortise.spi.RefusedException} fails the stage
+     */
+    default CompletionStage<Void> update(
+            TenantId tenant, String name, UnaryOperator<@Nullable StoredCredential> change) {
+        // For a store with one writer; the kernel's makes it one step.
+        return CompletableFuture.completedFuture(find(tenant, name))
+                .thenCompose(
+                        user -> {
+                            StoredCredential next =
+                                    change.apply(
+                                            user == null
+                                                    ? null
+                                                    : StoredCredential.parse(user.credential()));
+                            if (next != null) {
+                                return put(new StoredUser(tenant, name, next.text()));
+                            }
+                            return user == null
+                                    ? CompletableFuture.completedFuture(null)
+                                    : remove(tenant, name);
+                        });
+    }
+
     /** Removes a user; fails with UNKNOWN_RESOURCE if absent. */
     CompletionStage<Void> remove(TenantId tenant, String name);
 
@@ -45,8 +73,8 @@ public interface UserStore {
     /**
      * A user.
      *
-     * @param credential opaque to the kernel: the authenticator's own encoding, with algorithm,
-     *     salt and hash; never a password
+     * @param credential the authenticator's own encoding, with algorithm, salt and hash, and the
+     *     other parts of a {@link StoredCredential}; never a password
      */
     record StoredUser(TenantId tenant, String name, String credential) {
         @Override

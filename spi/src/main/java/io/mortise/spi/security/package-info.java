@@ -5,7 +5,7 @@
  * the kernel's.
  */
 @NullMarked
-@Version("1.0.0")
+@Version("1.1.0")
 @Export
 package io.mortise.spi.security;
 

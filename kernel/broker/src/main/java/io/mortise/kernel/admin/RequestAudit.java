@@ -35,7 +35,8 @@ public final class RequestAudit {
     private static final Pattern RESET = Pattern.compile("/api/v1/groups/[^/]+/reset");
     private static final Set<String> CHECKS =
             Set.of("/api/v1/connectors/validate", PLUGINS + "/verify");
-    private static final Set<String> SECRETS = Set.of("password", "credential", "token");
+    private static final Set<String> SECRETS =
+            Set.of("password", "credential", "signingSecret", "token");
     private static final Set<String> SHOWN_OF_QUERY =
             Set.of("tenant", "id", "file", "upgrade", "force");
     private static final String HIDDEN = "***";

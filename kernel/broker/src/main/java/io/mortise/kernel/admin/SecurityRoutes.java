@@ -8,6 +8,7 @@ import io.mortise.kernel.config.ClientResources;
 import io.mortise.kernel.config.Role;
 import io.mortise.kernel.security.AccessRules;
 import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.security.MetadataUsers;
 import io.mortise.kernel.security.Roles;
 import io.mortise.kernel.security.RuleFaults;
 import io.mortise.spi.Reason;
@@ -17,6 +18,7 @@ import io.mortise.spi.security.AccessRule.PatternType;
 import io.mortise.spi.security.Authenticator.GeneratedSecret;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore;
 import io.mortise.spi.security.UserStore.StoredUser;
 
@@ -27,10 +29,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** {@code /users} and {@code /rules}. Credentials go in and never come out. */
 public final class SecurityRoutes {
+    private static final String SIGNING_SECRET = "signingSecret";
+    private static final String GENERATE_SIGNING_SECRET = "generateSigningSecret";
+
     private final UserStore users;
     private final AccessRules rules;
     private final Roles roles;
@@ -82,12 +88,22 @@ public final class SecurityRoutes {
         Map<String, @Nullable Object> row = new LinkedHashMap<>();
         row.put("name", user.name());
         row.put("role", role == null ? null : role.text());
+        if (StoredCredential.parse(user.credential()).signingSecret() != null) {
+            row.put("signs", true);
+        }
         return row;
     }
 
     /** The answer says whether that ended the time in which everybody may do everything. */
     private Object putUser(AdminCall call) {
-        AdminCall.Body body = call.body("password", "credential", "generate", "role");
+        AdminCall.Body body =
+                call.body(
+                        "password",
+                        "credential",
+                        "generate",
+                        "role",
+                        SIGNING_SECRET,
+                        GENERATE_SIGNING_SECRET);
         String name = call.variable("name");
         boolean known = users.find(call.tenant(), name) != null;
         call.require(known ? Operation.ALTER : Operation.CREATE, ResourceType.USER, name);
@@ -95,17 +111,26 @@ public final class SecurityRoutes {
         answer.put("name", name);
         Role role = role(call, body, name);
         boolean open = security.isOpen();
-        boolean roleAlone =
-                body.mentions("role")
-                        && Stream.of("password", "credential", "generate").noneMatch(body::has);
-        if (roleAlone && !known) {
+        boolean signing = body.mentions(SIGNING_SECRET) || body.flag(GENERATE_SIGNING_SECRET);
+        boolean password =
+                !(signing || body.mentions("role"))
+                        || Stream.of("password", "credential", "generate").anyMatch(body::has);
+        String secret = signing ? signingSecret(body, answer) : null;
+        if (!known && !password && secret == null) {
             throw new RefusedException(
                     Reason.UNKNOWN_RESOURCE,
                     "there is no user '" + name + "'; a new one needs a password");
         }
-        if (!roleAlone) {
-            var user = new StoredUser(call.tenant(), name, credential(body, answer));
-            users.put(user).toCompletableFuture().join();
+        StoredCredential newer =
+                password ? MetadataUsers.parse(name, credential(body, answer)) : null;
+        if (password || signing) {
+            UnaryOperator<@Nullable StoredCredential> change =
+                    now -> {
+                        StoredCredential next = now == null ? StoredCredential.NONE : now;
+                        next = newer == null ? next : next.withPasswordOf(newer);
+                        return signing ? next.withSigningSecret(secret) : next;
+                    };
+            users.update(call.tenant(), name, change).toCompletableFuture().join();
         }
         if (body.mentions("role")) {
             roles.give(call.tenant(), name, role).toCompletableFuture().join();
@@ -149,6 +174,24 @@ public final class SecurityRoutes {
             return made.credential();
         }
         return kept(security.encode(String.valueOf(password).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** The one that is given or made; null to take it away. */
+    private @Nullable String signingSecret(AdminCall.Body body, Map<String, Object> answer) {
+        if (!body.flag(GENERATE_SIGNING_SECRET)) {
+            try {
+                return StoredCredential.NONE
+                        .withSigningSecret(body.optional(SIGNING_SECRET))
+                        .signingSecret();
+            } catch (IllegalArgumentException e) {
+                throw AdminCall.invalid(String.valueOf(e.getMessage()));
+            }
+        } else if (body.mentions(SIGNING_SECRET)) {
+            throw AdminCall.invalid("give a 'signingSecret' or have one made, not both");
+        }
+        String made = kept(security.generate()).secret();
+        answer.put(SIGNING_SECRET, made);
+        return made;
     }
 
     private static <T> T kept(@Nullable T made) {

@@ -49,7 +49,7 @@ public final class AdministratorImport {
             return;
         }
         String password = wanted.password() == null ? generate(random) : wanted.password();
-        var user = new NewUser(TenantId.DEFAULT, wanted.name(), password, null);
+        var user = new NewUser(TenantId.DEFAULT, wanted.name(), password, null, null);
         var importing = new UsersImport(users, new AccessRules(metadata), security);
         // Rules first: after a crash in between, the next start would find the user and add none.
         importing.run(new UsersFile(List.of(), wanted.rules()));

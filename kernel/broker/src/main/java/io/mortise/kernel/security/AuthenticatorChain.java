@@ -47,6 +47,15 @@ final class AuthenticatorChain implements Iterable<ChainLink> {
         return links.size();
     }
 
+    boolean acceptsTokens() {
+        return links.stream().anyMatch(ChainLink::judgesTokens);
+    }
+
+    /** Of new SCRAM keys; 0 if no authenticator lets users in by a proof. */
+    int scramIterations() {
+        return links.stream().mapToInt(ChainLink::scramIterations).max().orElse(0);
+    }
+
     /** Those that are there now. */
     @Override
     public Iterator<ChainLink> iterator() {

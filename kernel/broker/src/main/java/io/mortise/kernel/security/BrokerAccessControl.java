@@ -27,6 +27,11 @@ public record BrokerAccessControl(UserStore users, AccessRules stored, BrokerSec
     }
 
     @Override
+    public @Nullable String fault(AccessRule rule) {
+        return RuleFaults.find(rule);
+    }
+
+    @Override
     public CompletionStage<Void> change(
             Collection<AccessRule> removed, Collection<AccessRule> added) {
         return stored.change(removed, added);

@@ -22,7 +22,11 @@ import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.ScramLogin;
+import io.mortise.spi.security.ScramMechanism;
 import io.mortise.spi.security.Security;
+import io.mortise.spi.security.SigningKey;
+import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore.StoredUser;
 
 import org.jspecify.annotations.Nullable;
@@ -48,6 +52,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private final AuthenticatorChain chain = new AuthenticatorChain();
     private final ProcessorQueue processors;
     private final Logins logins;
+    private final Proofs proofs;
     private final VerifiedCredentials remembered;
     private final RefusalLog refusals;
     private final List<RevocationListener> listeners = new CopyOnWriteArrayList<>();
@@ -89,6 +94,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                         processors,
                         refusals,
                         this::welcomeBack);
+        this.proofs = new Proofs(metadata, chain, logins, anonymous);
         this.remembered = logins.remembered();
         this.rules = new RuleBook(metadata.image());
         this.following = metadata.onChange(this::follow);
@@ -210,6 +216,36 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         logins.identify(name, executor, callback);
     }
 
+    @Override
+    public boolean acceptsTokens() {
+        return chain.acceptsTokens();
+    }
+
+    @Override
+    public boolean acceptsProofs() {
+        return proofs.accepted();
+    }
+
+    @Override
+    public @Nullable ScramLogin scram(Credentials claimed, ScramMechanism mechanism) {
+        return proofs.scram(claimed, mechanism);
+    }
+
+    @Override
+    public void verify(
+            Credentials claimed,
+            byte[] signature,
+            byte[] signed,
+            Executor executor,
+            AuthenticationCallback callback) {
+        proofs.verify(claimed, signature, signed, executor, callback);
+    }
+
+    @Override
+    public SigningKey signingKey(Principal principal) {
+        return proofs.signingKey(principal);
+    }
+
     /**
      * An authenticator with users of its own knows one who was removed from the metadata. Not if
      * the removal came while it judged.
@@ -272,9 +308,15 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         StoredUser is = after.users().find(key);
         remembered.forget(name);
         removed(key.tenant(), name, is == null);
-        if (was != null && !was.equals(is)) {
+        if (was != null && (is == null || !keepsAll(is, was))) {
             revoked.add(new Principal(key.tenant(), name, false));
         }
+    }
+
+    /** One more way to log in ends no connection. */
+    private static boolean keepsAll(StoredUser is, StoredUser was) {
+        return StoredCredential.parse(is.credential())
+                .keepsAllOf(StoredCredential.parse(was.credential()));
     }
 
     /** Whether clients without credentials are let in. */

@@ -7,7 +7,9 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Authenticator;
 import io.mortise.spi.security.Authenticator.GeneratedSecret;
 import io.mortise.spi.security.Authenticator.Verdict;
+import io.mortise.spi.security.BearerAuthenticator;
 import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.ProofAuthenticator;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +30,7 @@ final class ChainLink {
     private final String pluginId;
     private final Authenticator authenticator;
     private final boolean judgesEveryone;
+    private final int scramIterations;
     private final ReentrantReadWriteLock inUse = new ReentrantReadWriteLock();
     private boolean closed;
 
@@ -35,6 +38,8 @@ final class ChainLink {
         this.pluginId = pluginId;
         this.authenticator = authenticator;
         this.judgesEveryone = authenticator.judgesEveryone();
+        this.scramIterations =
+                authenticator instanceof ProofAuthenticator it ? it.scramIterations() : 0;
     }
 
     /** Whether it must be asked where it may keep a processor busy. */
@@ -75,6 +80,15 @@ final class ChainLink {
 
     boolean judgesEveryone() {
         return judgesEveryone;
+    }
+
+    boolean judgesTokens() {
+        return authenticator instanceof BearerAuthenticator;
+    }
+
+    /** {@link ProofAuthenticator#scramIterations}, or 0 if it is none. */
+    int scramIterations() {
+        return scramIterations;
     }
 
     /** The password as this authenticator keeps it, or null if it keeps none. */

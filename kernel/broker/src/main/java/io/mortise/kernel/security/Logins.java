@@ -147,6 +147,52 @@ final class Logins {
                 });
     }
 
+    /**
+     * Concludes a login that needs no authenticator.
+     *
+     * @param judge quick; runs where the client is told, so who changes later is told to listeners
+     * @param told what the client hears of a refusal, whose own message is for the log
+     */
+    void settle(
+            Credentials claimed,
+            Supplier<Verdict> judge,
+            Refusal told,
+            Executor executor,
+            AuthenticationCallback callback) {
+        executor.execute(
+                () -> {
+                    Verdict verdict = judge.get();
+                    Refusal refusal = verdict.refusal();
+                    if (refusal == null) {
+                        accepted.add(1);
+                        tell(callback, verdict);
+                    } else {
+                        refuse(claimed, refusal, executor, () -> callback.completed(null, told));
+                    }
+                });
+    }
+
+    /** Counts and logs it; after many wrong credentials from one address the answer waits. */
+    private void refuse(Credentials shown, Refusal refusal, Executor executor, Runnable tell) {
+        refused.add(1);
+        logRefusal(shown, refusal);
+        long wait =
+                refusal.reason() == Reason.BAD_CREDENTIALS ? failures.refused(shown.remote()) : 0;
+        if (wait == 0) {
+            answer(executor, tell);
+        } else {
+            scheduler.schedule(() -> answer(executor, tell), wait);
+        }
+    }
+
+    private static void answer(Executor executor, Runnable task) {
+        try {
+            executor.execute(task);
+        } catch (RejectedExecutionException ended) {
+            // The protocol was stopped meanwhile, and the client's connection with it.
+        }
+    }
+
     private static boolean isUser(MetadataImage image, String name) {
         return image.users().find(new UserKey(TenantId.DEFAULT, name)) != null;
     }
@@ -211,7 +257,7 @@ final class Logins {
             if (waiting.incrementAndGet() > MAX_WAITING) {
                 waiting.decrementAndGet();
                 Verdict busy = deny(Reason.BUSY, MAX_WAITING + " clients wait to be authenticated");
-                answer(() -> tell(callback, busy));
+                answer(executor, () -> tell(callback, busy));
             } else {
                 scheduler.execute(() -> step(this::begin));
             }
@@ -290,7 +336,8 @@ final class Logins {
             waiting.decrementAndGet();
             Admission admission = verdict.admission();
             if (admission == null) {
-                refuse(verdict);
+                Refusal refusal = Objects.requireNonNull(verdict.refusal());
+                refuse(credentials, refusal, executor, () -> tell(callback, verdict));
                 return;
             }
             accepted.add(1);
@@ -300,6 +347,7 @@ final class Logins {
             }
             welcome.accepted(principal, changes);
             answer(
+                    executor,
                     () -> {
                         if (stillHolds(principal)) {
                             tell(callback, verdict);
@@ -307,30 +355,6 @@ final class Logins {
                             queue();
                         }
                     });
-        }
-
-        private void answer(Runnable task) {
-            try {
-                executor.execute(task);
-            } catch (RejectedExecutionException ended) {
-                // The protocol was stopped meanwhile, and the client's connection with it.
-            }
-        }
-
-        private void refuse(Verdict verdict) {
-            refused.add(1);
-            Refusal refusal = Objects.requireNonNull(verdict.refusal());
-            logRefusal(credentials, refusal);
-            long wait =
-                    refusal.reason() == Reason.BAD_CREDENTIALS
-                            ? failures.refused(credentials.remote())
-                            : 0;
-            Runnable answer = () -> answer(() -> tell(callback, verdict));
-            if (wait == 0) {
-                answer.run();
-            } else {
-                scheduler.schedule(answer, wait);
-            }
         }
 
         /**

@@ -12,6 +12,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore;
 
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** The users in the metadata. */
 public final class MetadataUsers implements UserStore {
@@ -53,15 +56,48 @@ public final class MetadataUsers implements UserStore {
 
     @Override
     public CompletionStage<Void> put(StoredUser user) {
+        return metadata.change(_ -> new Change<>(List.of(record(user)), null));
+    }
+
+    @Override
+    public CompletionStage<Void> update(
+            TenantId tenant, String name, UnaryOperator<@Nullable StoredCredential> change) {
         return metadata.change(
-                _ -> {
-                    check(user);
-                    return new Change<>(
-                            List.of(
-                                    new UserPut(
-                                            user.tenant().name(), user.name(), user.credential())),
-                            null);
+                image -> {
+                    StoredUser user = image.users().find(new UserKey(tenant, name));
+                    StoredCredential was =
+                            user == null ? null : StoredCredential.parse(user.credential());
+                    StoredCredential next = change.apply(was);
+                    if (Objects.equals(was, next)) {
+                        return new Change<>(List.of(), null);
+                    }
+                    MetadataRecord record =
+                            next == null
+                                    ? new UserRemoved(tenant.name(), name)
+                                    : record(new StoredUser(tenant, name, next.text()));
+                    return new Change<>(List.of(record), null);
                 });
+    }
+
+    private static MetadataRecord record(StoredUser user) {
+        check(user);
+        parse(user.name(), user.credential());
+        return new UserPut(user.tenant().name(), user.name(), user.credential());
+    }
+
+    /**
+     * Takes apart a credential that somebody wrote.
+     *
+     * @throws RefusedException it is malformed
+     */
+    public static StoredCredential parse(String user, String credential) {
+        try {
+            return StoredCredential.parse(credential);
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST,
+                    "the credential of user '" + user + "' is malformed: " + e.getMessage());
+        }
     }
 
     /**

@@ -7,9 +7,11 @@ import io.mortise.kernel.config.UsersFile.NewUser;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore;
 import io.mortise.spi.security.UserStore.StoredUser;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +49,8 @@ public final class UsersImport {
             if (users.find(user.tenant(), user.name()) == null) {
                 await(users.put(stored(user)));
                 added++;
+            } else if (user.signingSecret() != null) {
+                await(users.update(user.tenant(), user.name(), now -> signing(now, user)));
             }
         }
         for (AccessRule rule : file.rules()) {
@@ -59,10 +63,29 @@ public final class UsersImport {
         return added;
     }
 
+    /** With the file's signing secret, unless it has one. */
+    private static @Nullable StoredCredential signing(
+            @Nullable StoredCredential now, NewUser user) {
+        return now == null || now.signingSecret() != null
+                ? now
+                : now.withSigningSecret(user.signingSecret());
+    }
+
     private StoredUser stored(NewUser user) {
+        StoredCredential stored =
+                StoredCredential.NONE
+                        .withSigningSecret(user.signingSecret())
+                        .withPasswordOf(MetadataUsers.parse(user.name(), password(user)));
+        return new StoredUser(user.tenant(), user.name(), stored.text());
+    }
+
+    /** As it is stored; empty for a user who only signs. */
+    private String password(NewUser user) {
         String credential = user.credential();
         String password = user.password();
-        if (credential == null && password != null) {
+        if (credential == null && password == null) {
+            return "";
+        } else if (credential == null && password != null) {
             credential = security.encode(password.getBytes(StandardCharsets.UTF_8));
         }
         if (credential == null) {
@@ -73,7 +96,7 @@ public final class UsersImport {
                             + "' cannot be kept: no authenticator that keeps"
                             + " passwords is started (auth-builtin does)");
         }
-        return new StoredUser(user.tenant(), user.name(), credential);
+        return credential;
     }
 
     private static void await(CompletionStage<Void> stage) {

@@ -53,10 +53,21 @@ final class VerifiedCredentials {
         append(shown, text(credentials.clientId()));
         append(shown, text(credentials.protocol()));
         append(shown, text(credentials.remote().getHostString()));
+        return ByteBuffer.wrap(mac(shown));
+    }
+
+    /** Of a name alone; never that of any credentials, which have more fields. */
+    byte[] mac(String name) {
+        ByteArrayOutputStream shown = new ByteArrayOutputStream();
+        append(shown, text(name));
+        return mac(shown);
+    }
+
+    private byte[] mac(ByteArrayOutputStream shown) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(key);
-            return ByteBuffer.wrap(mac.doFinal(shown.toByteArray()));
+            return mac.doFinal(shown.toByteArray());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has " + ALGORITHM, e);
         }

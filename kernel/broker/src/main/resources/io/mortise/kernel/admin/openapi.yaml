@@ -1033,6 +1033,7 @@ paths:
                           type: [string, 'null']
                           enum: [reader, operator, administrator, null]
                           description: 'Null: only rules of its own'
+                        signs: {type: boolean, description: 'True if it has a signing secret, else left out'}
                   open: {type: boolean, description: 'No user or rule yet, so every client may do everything'}
         default: {$ref: '#/components/responses/Refused'}
 
@@ -1050,11 +1051,13 @@ paths:
           application/json:
             schema:
               type: object
-              description: One of `password`, `credential` and `generate`; or `role` alone
+              description: One of `password`, `credential` and `generate`; or only a role or a signing secret
               properties:
                 password: {type: string, format: password}
                 credential: {type: string, description: As an authenticator encoded it}
                 generate: {type: boolean}
+                signingSecret: {type: [string, 'null'], format: password, description: 'What RocketMQ clients sign with; stored as it is. Null: none'}
+                generateSigningSecret: {type: boolean}
                 role: {type: [string, 'null'], enum: [reader, operator, administrator, null], description: 'Null: only rules of its own'}
               additionalProperties: false
       responses:
@@ -1068,6 +1071,7 @@ paths:
                 properties:
                   name: {type: string}
                   secret: {type: string, description: With `generate`; never shown again}
+                  signingSecret: {type: string, description: With `generateSigningSecret`; never shown again}
                   first: {type: boolean, description: Whether every client could do everything until now}
         default: {$ref: '#/components/responses/Refused'}
     delete:

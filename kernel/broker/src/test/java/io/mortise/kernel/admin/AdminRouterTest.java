@@ -254,6 +254,16 @@ final class AdminRouterTest {
         refused(400, "PUT", "/users/ann", "{'generate':true,'password':'p'}", "no two of them");
         assertThat(call(200, "GET", "/users", "").path("users").toString())
                 .isEqualTo("[{\"name\":\"ann\",\"role\":null}]");
+        JsonNode signing = call(200, "PUT", "/users/ann", "{'generateSigningSecret':true}");
+        assertThat(signing.path("signingSecret").asText()).isEqualTo("made");
+        call(200, "PUT", "/users/ann", "{'password':'q'}");
+        assertThat(call(200, "GET", "/users", "").path("users").toString())
+                .isEqualTo("[{\"name\":\"ann\",\"role\":null,\"signs\":true}]");
+        call(200, "PUT", "/users/ann", "{'signingSecret':null}");
+        assertThat(call(200, "GET", "/users", "").toString()).doesNotContain("signs");
+        refused(404, "PUT", "/users/bob", "{'signingSecret':null}", "no user 'bob'");
+        refused(400, "PUT", "/users/ann", "{'signingSecret':''}", "1 to 256 characters");
+        refused(400, "PUT", "/users/ann", "{'credential':'scram-sha-256$1'}", "malformed");
         refused(400, "PUT", "/users/ann", "{}", "'password' or a 'credential'");
         JsonNode rule =
                 call(

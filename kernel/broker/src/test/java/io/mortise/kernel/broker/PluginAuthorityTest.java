@@ -65,6 +65,13 @@ class PluginAuthorityTest {
         assertThat(older.state()).isEqualTo(PluginState.ACTIVE);
     }
 
+    @Test
+    void aPluginOfALaterMinorVersionMustAskToo() {
+        String later = "io.mortise.spi.security;version=\"[1.1,2)\"";
+        assertThatThrownBy(() -> broker.install(protocol(USES_ACCESS_CONTROL).imports(later)))
+                .hasMessageContaining("may not change users and rules");
+    }
+
     private static TestBundle protocol(String start) {
         return TestBundle.of("toy")
                 .provider("toy.Toy")

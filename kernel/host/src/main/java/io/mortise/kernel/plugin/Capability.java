@@ -30,11 +30,14 @@ public enum Capability {
         String header = manifest.getValue("Import-Package");
         for (ManifestHeader.Clause clause : ManifestHeader.parse(header == null ? "" : header)) {
             String range = clause.parameters().getOrDefault("version", "0");
-            if (clause.paths().contains(SECURITY)
-                    && !VersionRange.valueOf(range).includes(STABLE)) {
+            if (clause.paths().contains(SECURITY) && isBeforeStable(VersionRange.valueOf(range))) {
                 return Set.of(ACCESS_CONTROL);
             }
         }
         return Set.of();
+    }
+
+    private static boolean isBeforeStable(VersionRange range) {
+        return range.getLeft().compareTo(STABLE) < 0 && !range.includes(STABLE);
     }
 }

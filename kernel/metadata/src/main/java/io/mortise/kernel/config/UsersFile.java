@@ -6,6 +6,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.StoredCredential;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +29,14 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
      *
      * @param password null if {@code credential} is given
      * @param credential as an authenticator encoded it, or null
+     * @param signingSecret for protocols that sign requests, or null; a user may have it alone
      */
     public record NewUser(
-            TenantId tenant, String name, @Nullable String password, @Nullable String credential) {
+            TenantId tenant,
+            String name,
+            @Nullable String password,
+            @Nullable String credential,
+            @Nullable String signingSecret) {
         @Override
         public String toString() {
             return "NewUser[" + tenant + ", " + name + "]";
@@ -55,16 +61,23 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
     }
 
     private static NewUser user(Section section) throws ConfigException {
-        section.only("tenant", "name", "password", "credential", "role");
+        section.only("tenant", "name", "password", "credential", "signingSecret", "role");
         TenantId tenant = tenant(section);
         String name = section.required("name");
         String password = section.optional("password");
         String credential = section.optional("credential");
-        if ((password == null) == (credential == null)) {
+        String signingSecret = section.optional("signingSecret");
+        boolean signsOnly = signingSecret != null && password == null && credential == null;
+        if ((password == null) == (credential == null) && !signsOnly) {
             throw section.fault(
                     "name", "user '" + name + "' needs a password or a credential, and not both");
         }
-        return new NewUser(tenant, name, password, credential);
+        try {
+            StoredCredential.NONE.withSigningSecret(signingSecret);
+        } catch (IllegalArgumentException e) {
+            throw section.fault("signingSecret", e.getMessage());
+        }
+        return new NewUser(tenant, name, password, credential, signingSecret);
     }
 
     private static List<AccessRule> role(Section section, NewUser user) throws ConfigException {

@@ -15,20 +15,15 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * A password as it is stored: PBKDF2 with HMAC-SHA-512 (RFC 8018, section 5.2), written {@code
- * pbkdf2-sha512$ITERATIONS$SALT$HASH} with salt and hash in base64.
+ * A password as releases up to 0.3.0 stored it: PBKDF2 with HMAC-SHA-512 (RFC 8018, section 5.2),
+ * written {@code pbkdf2-sha512$ITERATIONS$SALT$HASH} with salt and hash in base64. The hash is all
+ * that a SCRAM client needs, so no SCRAM keys are ever made of it: a backup would log in.
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by matches() alone, in constant time
 record PasswordHash(int iterations, byte[] salt, byte[] hash) {
     private static final String SCHEME = "pbkdf2-sha512";
     private static final int SALT_BYTES = 16;
     private static final int HASH_BYTES = 64;
-
-    static PasswordHash of(byte[] password, int iterations, RandomGenerator random) {
-        byte[] salt = new byte[SALT_BYTES];
-        random.nextBytes(salt);
-        return new PasswordHash(iterations, salt, derive(password, salt, iterations));
-    }
 
     /** Nobody's: costs nothing to make and as much as any other to compare with. */
     static PasswordHash ofNobody(int iterations, RandomGenerator random) {
@@ -50,17 +45,6 @@ record PasswordHash(int iterations, byte[] salt, byte[] hash) {
         Base64.Decoder decoder = Base64.getDecoder();
         return new PasswordHash(
                 Integer.parseInt(parts[1]), decoder.decode(parts[2]), decoder.decode(parts[3]));
-    }
-
-    /** What {@link #parse} reads. */
-    String text() {
-        Base64.Encoder encoder = Base64.getEncoder();
-        return String.join(
-                "$",
-                SCHEME,
-                Integer.toString(iterations),
-                encoder.encodeToString(salt),
-                encoder.encodeToString(hash));
     }
 
     /** Takes as long for a wrong password as for a right one. */

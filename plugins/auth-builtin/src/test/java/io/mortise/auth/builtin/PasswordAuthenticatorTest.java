@@ -11,6 +11,9 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Authenticator.GeneratedSecret;
 import io.mortise.spi.security.Authenticator.Verdict;
 import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.ScramKeys;
+import io.mortise.spi.security.ScramMechanism;
+import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore;
 
 import org.jspecify.annotations.Nullable;
@@ -69,7 +72,7 @@ class PasswordAuthenticatorTest {
         String first = authenticator.encode("secret".getBytes(StandardCharsets.UTF_8));
         String second = authenticator.encode("secret".getBytes(StandardCharsets.UTF_8));
         assertThat(first).isNotEqualTo(second).doesNotContain("secret");
-        assertThat(PasswordHash.parse(first).text()).isEqualTo(first);
+        assertThat(StoredCredential.parse(first).text()).isEqualTo(first);
     }
 
     @Test
@@ -88,7 +91,7 @@ class PasswordAuthenticatorTest {
         assertThat(credentialOf("alice")).isEqualTo(hash);
         assertThat(authenticator.authenticate(credentials("alice", "test12")).principal())
                 .isNotNull();
-        assertThat(PasswordHash.parse(credentialOf("alice")).iterations()).isEqualTo(ITERATIONS);
+        assertThat(iterationsOf("alice")).containsExactly(ITERATIONS, ITERATIONS);
         assertThat(authenticator.authenticate(credentials("alice", "test12")).principal())
                 .isNotNull();
     }
@@ -120,7 +123,7 @@ class PasswordAuthenticatorTest {
     void aChosenPasswordIsHashedSlowlyWhateverItLooksLike() {
         String secret = authenticator.generate().secret();
         add("alice", secret);
-        assertThat(PasswordHash.parse(credentialOf("alice")).iterations()).isEqualTo(ITERATIONS);
+        assertThat(iterationsOf("alice")).containsExactly(ITERATIONS, ITERATIONS);
         assertThat(authenticator.isExpensive(credentials("alice", secret))).isTrue();
     }
 
@@ -149,6 +152,55 @@ class PasswordAuthenticatorTest {
         assertThat(open.authenticate(unknown)).isEqualTo(Verdict.ABSTAIN);
         assertThat(open.authenticate(credentials("alice", "guess")).refusal()).isNotNull();
         assertThat(open.authenticate(credentials("alice", null)).refusal()).isNotNull();
+    }
+
+    @Test
+    void aHashOfAnEarlierReleaseGoesOnWorkingBesideASigningSecret() {
+        String hash =
+                "pbkdf2-sha512$1000$MDEyMzQ1Njc4OWFiY2RlZg==$vgFvU7zWIDgDAUi7d8ayt+cfRiPWVVWfv8iQRsGZaZviWzsSNgWYXEE5PmvI/VELMsOmEbqLz0PKuePNjOk41A==";
+        String credential = StoredCredential.parse(hash).withSigningSecret("signs").text();
+        users.put(new UserStore.StoredUser(TenantId.DEFAULT, "alice", credential));
+
+        assertThat(accepts("alice", "secret")).isTrue();
+        assertThat(accepts("alice", "signs")).isFalse();
+        assertThat(credentialOf("alice")).isEqualTo(credential);
+    }
+
+    @Test
+    void thePasswordOfEitherMechanismIsAccepted() {
+        List<ScramKeys> keys =
+                List.of(
+                        ScramKeys.ofPassword(ScramMechanism.SHA_256, 10, bytes("a"), bytes("one")),
+                        ScramKeys.ofPassword(ScramMechanism.SHA_512, 10, bytes("b"), bytes("two")));
+        String credential = new StoredCredential("", keys, null).text();
+        users.put(new UserStore.StoredUser(TenantId.DEFAULT, "alice", credential));
+
+        assertThat(accepts("alice", "one")).isTrue();
+        assertThat(accepts("alice", "two")).isTrue();
+        assertThat(accepts("alice", "three")).isFalse();
+    }
+
+    @Test
+    void aUserWhoOnlySignsHasNoPassword() {
+        String credential = StoredCredential.NONE.withSigningSecret("signs").text();
+        users.put(new UserStore.StoredUser(TenantId.DEFAULT, "alice", credential));
+
+        assertThat(accepts("alice", "signs")).isFalse();
+        assertThat(accepts("alice", "")).isFalse();
+    }
+
+    private boolean accepts(String name, String password) {
+        return authenticator.authenticate(credentials(name, password)).principal() != null;
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private List<Integer> iterationsOf(String name) {
+        return StoredCredential.parse(credentialOf(name)).scram().stream()
+                .map(ScramKeys::iterations)
+                .toList();
     }
 
     private String credentialOf(String name) {

@@ -9,7 +9,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.runtime.Clock;
-import io.mortise.spi.security.Authenticator;
+import io.mortise.spi.security.BearerAuthenticator;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Principal;
 
@@ -19,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 
 /** Judges passwords that are signed tokens, and leaves all others to whoever is asked next. */
-final class TokenAuthenticator implements Authenticator {
+final class TokenAuthenticator implements BearerAuthenticator {
     private final Keys keys;
     private final TokenRules rules;
     private final Clock clock;

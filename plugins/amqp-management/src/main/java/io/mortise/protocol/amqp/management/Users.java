@@ -8,6 +8,7 @@ import io.mortise.protocol.amqp.session.Limits.Whose;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore.StoredUser;
 
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,8 @@ final class Users {
     }
 
     private Map<String, @Nullable Object> json(StoredUser user) {
-        String credential = user.credential();
+        String credential =
+                StoredCredential.parse(user.credential()).withSigningSecret(null).text();
         String algorithm = credential.substring(0, Math.max(0, credential.indexOf('$')));
         boolean theirs = THEIRS.contains(algorithm);
         return Json.object(
@@ -90,12 +92,26 @@ final class Users {
     Runnable change(String name, Fields body) {
         List<AccessRule> wanted = new ArrayList<>();
         tags(body).forEach(tag -> wanted.addAll(Tag.rules(tag, name)));
-        StoredUser user = new StoredUser(TenantId.DEFAULT, name, credential(body));
+        StoredCredential newer = parse(credential(body));
         return () -> {
             guest.settle();
-            access.users().put(user).toCompletableFuture().join();
+            access.users()
+                    .update(
+                            TenantId.DEFAULT,
+                            name,
+                            now -> now == null ? newer : now.withPasswordOf(newer))
+                    .toCompletableFuture()
+                    .join();
             access.change(tagRules(name), wanted).toCompletableFuture().join();
         };
+    }
+
+    private static StoredCredential parse(String credential) {
+        try {
+            return StoredCredential.parse(credential);
+        } catch (IllegalArgumentException e) {
+            throw ApiException.badRequest("password_hash is malformed: " + e.getMessage());
+        }
     }
 
     private List<AccessRule> tagRules(String user) {

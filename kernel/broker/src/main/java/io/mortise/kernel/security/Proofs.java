@@ -1,0 +1,228 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.Authenticator.Verdict;
+import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ScramKeys;
+import io.mortise.spi.security.ScramLogin;
+import io.mortise.spi.security.ScramMechanism;
+import io.mortise.spi.security.Security.AuthenticationCallback;
+import io.mortise.spi.security.SigningKey;
+import io.mortise.spi.security.StoredCredential;
+import io.mortise.spi.security.UserStore.StoredUser;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Logins in which the client proves that it knows a secret without showing it: SCRAM, and signed
+ * requests. A check is a few HMACs, so it runs where the client is told. Any thread.
+ */
+final class Proofs {
+    private static final String SIGNATURE = "HmacSHA1";
+    private static final int SALT_BYTES = 16;
+
+    // One text for every failure: it does not tell which names exist.
+    private static final Refusal WRONG_PASSWORD =
+            new Refusal(Reason.BAD_CREDENTIALS, "user name or password is wrong");
+    private static final Refusal WRONG_SIGNATURE =
+            new Refusal(Reason.BAD_CREDENTIALS, "user name or signature is wrong");
+
+    private final Metadata metadata;
+    private final MetadataUsers users;
+    private final AuthenticatorChain chain;
+    private final Logins logins;
+    private final boolean anonymous;
+
+    /**
+     * @param anonymous whether clients without credentials are let in
+     */
+    Proofs(Metadata metadata, AuthenticatorChain chain, Logins logins, boolean anonymous) {
+        this.metadata = metadata;
+        this.users = new MetadataUsers(metadata);
+        this.chain = chain;
+        this.logins = logins;
+        this.anonymous = anonymous;
+    }
+
+    boolean accepted() {
+        return chain.scramIterations() > 0;
+    }
+
+    @Nullable ScramLogin scram(Credentials claimed, ScramMechanism mechanism) {
+        int iterations = chain.scramIterations();
+        return iterations == 0 ? null : new Scram(claimed, mechanism, iterations);
+    }
+
+    void verify(
+            Credentials claimed,
+            byte[] signature,
+            byte[] signed,
+            Executor executor,
+            AuthenticationCallback callback) {
+        Principal user = user(claimed);
+        logins.settle(
+                claimed, () -> judge(user, signature, signed), WRONG_SIGNATURE, executor, callback);
+    }
+
+    private Verdict judge(Principal user, byte[] signature, byte[] signed) {
+        StoredCredential stored = stored(user);
+        if (stored == null) {
+            return anonymous ? Verdict.accept(Principal.ANONYMOUS) : deny("there is no such user");
+        } else if (!accepted()) {
+            return deny("no authenticator of the broker's users is started (auth-builtin is one)");
+        } else if (stored.signingSecret() == null) {
+            return deny("the user has no signing secret (mortise user signing-secret)");
+        }
+        return signingKey(user).verifies(signature, ByteBuffer.wrap(signed))
+                ? Verdict.accept(user)
+                : deny("the signature is wrong");
+    }
+
+    SigningKey signingKey(Principal user) {
+        return user.anonymous() ? (_, _) -> false : new Key(user);
+    }
+
+    private static Principal user(Credentials claimed) {
+        String name = Objects.requireNonNullElse(claimed.username(), "");
+        return new Principal(TenantId.DEFAULT, name, false);
+    }
+
+    private @Nullable StoredCredential stored(Principal user) {
+        StoredUser found = users.find(user.tenant(), user.name());
+        return found == null ? null : StoredCredential.parse(found.credential());
+    }
+
+    private static Verdict deny(String why) {
+        return Verdict.deny(new Refusal(Reason.BAD_CREDENTIALS, why));
+    }
+
+    private final class Scram implements ScramLogin {
+        private final Credentials claimed;
+        private final ScramMechanism mechanism;
+        private final byte[] salt;
+        private final int iterations;
+        private byte @Nullable [] serverSignature;
+
+        Scram(Credentials claimed, ScramMechanism mechanism, int usualIterations) {
+            this.claimed = claimed;
+            this.mechanism = mechanism;
+            StoredCredential stored = stored(user(claimed));
+            ScramKeys keys = stored == null ? null : stored.keys(mechanism);
+            this.salt = keys == null ? madeUpSalt() : keys.salt();
+            this.iterations = keys == null ? usualIterations : keys.iterations();
+        }
+
+        /** The same for one name each time, as a real one is. */
+        private byte[] madeUpSalt() {
+            return Arrays.copyOf(logins.remembered().mac(user(claimed).name()), SALT_BYTES);
+        }
+
+        @Override
+        public byte[] salt() {
+            return salt.clone();
+        }
+
+        @Override
+        public int iterations() {
+            return iterations;
+        }
+
+        @Override
+        public void verify(
+                byte[] authMessage,
+                byte[] proof,
+                Executor executor,
+                AuthenticationCallback callback) {
+            logins.settle(
+                    claimed, () -> judge(authMessage, proof), WRONG_PASSWORD, executor, callback);
+        }
+
+        /** By the keys of now: the password may have changed since the salt was told. */
+        private Verdict judge(byte[] authMessage, byte[] proof) {
+            StoredCredential stored = stored(user(claimed));
+            if (stored == null) {
+                return deny("there is no such user");
+            }
+            ScramKeys keys = stored.keys(mechanism);
+            if (keys == null) {
+                return deny(
+                        "the user has no keys for "
+                                + mechanism.saslName()
+                                + "; setting its password again makes them (mortise user put)");
+            } else if (!keys.matchesProof(authMessage, proof)) {
+                return deny("the password is wrong");
+            }
+            serverSignature = keys.serverSignature(authMessage);
+            return Verdict.accept(user(claimed));
+        }
+
+        @Override
+        public byte[] serverSignature() {
+            if (serverSignature == null) {
+                throw new IllegalStateException("no proof was accepted");
+            }
+            return serverSignature.clone();
+        }
+    }
+
+    /** Looks its user up again only when some user has changed. */
+    private final class Key implements SigningKey {
+        private final Principal user;
+        private @Nullable Object seen;
+        private @Nullable Mac mac;
+
+        Key(Principal user) {
+            this.user = user;
+        }
+
+        @Override
+        @SuppressWarnings("ReferenceEquality") // tables are immutable: the same one has not changed
+        public boolean verifies(byte[] signature, ByteBuffer... signed) {
+            Object table = metadata.image().users();
+            if (table != seen) {
+                seen = table;
+                mac = mac(stored(user));
+            }
+            if (mac == null) {
+                return false;
+            }
+            for (ByteBuffer bytes : signed) {
+                int position = bytes.position();
+                mac.update(bytes);
+                bytes.position(position);
+            }
+            return MessageDigest.isEqual(mac.doFinal(), signature);
+        }
+
+        private static @Nullable Mac mac(@Nullable StoredCredential stored) {
+            String secret = stored == null ? null : stored.signingSecret();
+            if (secret == null) {
+                return null;
+            }
+            try {
+                Mac mac = Mac.getInstance(SIGNATURE);
+                mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), SIGNATURE));
+                return mac;
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException("every JDK has " + SIGNATURE, e);
+            }
+        }
+    }
+}

@@ -1,0 +1,174 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.metadata.LocalMetadataLog;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metrics.BrokerMetrics;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ProofAuthenticator;
+import io.mortise.spi.security.ScramLogin;
+import io.mortise.spi.security.ScramMechanism;
+import io.mortise.spi.security.SigningKey;
+import io.mortise.spi.security.StoredCredential;
+import io.mortise.spi.testing.FakeClock;
+import io.mortise.spi.testing.FakeScheduler;
+import io.mortise.spi.testing.VolatileFileLayer;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+
+class ProofsTest {
+    // RFC 2202, the second case of HMAC-SHA1.
+    private static final String SECRET = "Jefe";
+    private static final byte[] SIGNED = "what do ya want for nothing?".getBytes(UTF_8);
+    private static final byte[] SIGNATURE =
+            HexFormat.of().parseHex("effcdf6ae5eb2fa2d27416d5f184df9c259a7c79");
+
+    private static final Principal ANN = new Principal(TenantId.DEFAULT, "ann", false);
+
+    private final FakeClock clock = new FakeClock();
+    private final FakeScheduler scheduler = new FakeScheduler(clock);
+    private Metadata metadata;
+    private BrokerSecurity security;
+    private Registration authenticator;
+
+    private static final class Stored implements ProofAuthenticator {
+        @Override
+        public Verdict authenticate(Credentials credentials) {
+            return Verdict.ABSTAIN;
+        }
+
+        @Override
+        public int scramIterations() {
+            return 12_345;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @BeforeEach
+    void open() throws Exception {
+        var log = new LocalMetadataLog(new VolatileFileLayer(1), "metadata", 1 << 20);
+        metadata = Metadata.open(log, scheduler, new Random(1));
+        security =
+                new BrokerSecurity(
+                        metadata,
+                        scheduler,
+                        clock,
+                        new Random(2),
+                        new BrokerMetrics().kernel(),
+                        true,
+                        Runnable::run);
+        authenticator = security.register("test", new Stored());
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        security.close();
+        metadata.close();
+    }
+
+    @Test
+    void aSignatureLogsInOnlyAUserWithThatSecret() {
+        store("ann", SECRET);
+        store("bob", "another");
+        store("cat", null);
+
+        assertThat(verify("ann")).isEqualTo("ann");
+        assertThat(verify("bob")).isEqualTo("user name or signature is wrong");
+        assertThat(verify("cat")).isEqualTo("user name or signature is wrong");
+        assertThat(verify("stranger")).isEqualTo("ANONYMOUS");
+
+        authenticator.close();
+        assertThat(verify("ann")).isEqualTo("user name or signature is wrong");
+    }
+
+    @Test
+    void aKeyFollowsTheSecretAndOnlyALostSecretRevokes() {
+        List<Principal> revoked = new ArrayList<>();
+        security.onRevoked(revoked::addAll);
+        SigningKey key = security.signingKey(ANN);
+        ByteBuffer head = ByteBuffer.wrap(SIGNED, 0, 5);
+        ByteBuffer tail = ByteBuffer.wrap(SIGNED, 5, SIGNED.length - 5);
+        store("ann", null);
+        assertThat(key.verifies(SIGNATURE, head, tail)).isFalse();
+
+        store("ann", SECRET);
+        assertThat(key.verifies(SIGNATURE, head)).isFalse();
+        assertThat(key.verifies(SIGNATURE, head, tail)).isTrue();
+        assertThat(revoked).isEmpty();
+
+        store("ann", "another");
+        assertThat(key.verifies(SIGNATURE, head, tail)).isFalse();
+        assertThat(revoked).containsExactly(ANN);
+    }
+
+    @Test
+    void scramDoesNotTellWhichNamesExist() {
+        ScramLogin login = scram("stranger");
+        List<String> told = new ArrayList<>();
+        login.verify(
+                SIGNED,
+                new byte[32],
+                Runnable::run,
+                (_, no) -> told.add(Objects.requireNonNull(no).message()));
+
+        assertThat(login.iterations()).isEqualTo(12_345);
+        assertThat(login.salt())
+                .isEqualTo(scram("stranger").salt())
+                .isNotEqualTo(scram("other").salt());
+        assertThat(told).containsExactly("user name or password is wrong");
+        assertThatThrownBy(login::serverSignature).isInstanceOf(IllegalStateException.class);
+    }
+
+    private ScramLogin scram(String name) {
+        return Objects.requireNonNull(security.scram(claimed(name), ScramMechanism.SHA_256));
+    }
+
+    private void store(String name, @Nullable String secret) {
+        var credential = new StoredCredential("hash", List.of(), secret);
+        var done = new MetadataUsers(metadata).update(TenantId.DEFAULT, name, _ -> credential);
+        scheduler.runReady();
+        assertThat(done).isCompleted();
+    }
+
+    /** Who was let in, or why not. */
+    private String verify(String name) {
+        List<String> told = new ArrayList<>();
+        security.verify(
+                claimed(name),
+                SIGNATURE,
+                SIGNED,
+                Runnable::run,
+                (admission, refusal) ->
+                        told.add(
+                                admission == null
+                                        ? Objects.requireNonNull(refusal).message()
+                                        : admission.principal().name()));
+        return told.getFirst();
+    }
+
+    private static Credentials claimed(String name) {
+        return new Credentials(name, null, "", "test", new InetSocketAddress("127.0.0.1", 1));
+    }
+}

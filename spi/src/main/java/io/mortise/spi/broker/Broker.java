@@ -47,6 +47,11 @@ public interface Broker {
         return listener; // of a broker with one listener for each protocol
     }
 
+    /** Who keeps the metadata, as far as this node knows. Does not block. */
+    default MetadataQuorum metadataQuorum() {
+        return MetadataQuorum.alone(self().id(), -1); // of a broker that keeps no log of it
+    }
+
     /** A block of idempotent producer ids that no one else will ever get. */
     CompletionStage<ProducerIdBlock> allocateProducerIds();
 

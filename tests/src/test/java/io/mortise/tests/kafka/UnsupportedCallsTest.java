@@ -6,16 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
-import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -39,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +44,7 @@ import java.util.stream.Stream;
 
 /**
  * Calls of Kafka's administration client that are not served: each says so at once, instead of
- * trying until it times out. The plugin's README lists them.
+ * trying until it times out. docs/conformance/kafka.md lists their APIs.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UnsupportedCallsTest {
@@ -134,28 +130,14 @@ class UnsupportedCallsTest {
                 new ClientQuotaAlteration(
                         entity, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1.0)));
         var voter = Set.of(new RaftVoterEndpoint("CONTROLLER", "localhost", 1));
-        var replica = new TopicPartitionReplica("t", 0, 0);
-        var feature = new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE);
         Map<String, Function<Admin, KafkaFuture<?>>> calls = new TreeMap<>();
         calls.put("addRaftVoter", it -> it.addRaftVoter(1, Uuid.ONE_UUID, voter).all());
         calls.put("alterClientQuotas", it -> it.alterClientQuotas(List.of(quota)).all());
         calls.put(
-                "alterPartitionReassignments",
-                it -> it.alterPartitionReassignments(Map.of(T0, Optional.empty())).all());
-        calls.put("alterReplicaLogDirs", it -> it.alterReplicaLogDirs(Map.of(replica, "/")).all());
-        calls.put(
                 "describeClientQuotas",
                 it -> it.describeClientQuotas(ClientQuotaFilter.all()).entities());
-        calls.put("describeMetadataQuorum", it -> it.describeMetadataQuorum().quorumInfo());
-        calls.put("electLeaders", it -> it.electLeaders(ElectionType.PREFERRED, Set.of(T0)).all());
-        calls.put("listConfigResources", it -> it.listConfigResources().all());
-        calls.put(
-                "listPartitionReassignments",
-                it -> it.listPartitionReassignments().reassignments());
         calls.put("removeRaftVoter", it -> it.removeRaftVoter(1, Uuid.ONE_UUID).all());
         calls.put("unregisterBroker", it -> it.unregisterBroker(9).all());
-        calls.put(
-                "updateFeatures", it -> it.updateFeatures(Map.of("group.version", feature)).all());
         return calls;
     }
 }

@@ -6,6 +6,7 @@ import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Messages;
+import io.mortise.spi.broker.MetadataQuorum;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.broker.Tracing;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 final class NodeBroker implements Broker {
     private final String clusterId;
     private final int nodeId;
+    private final Metadata metadata;
     private final ProducerIds producerIds;
     private final Topics topics;
     private final Sessions sessions;
@@ -43,6 +45,7 @@ final class NodeBroker implements Broker {
             Tracing tracing) {
         this.clusterId = clusterId;
         this.nodeId = nodeId;
+        this.metadata = metadata;
         this.producerIds = new ProducerIds(metadata);
         this.topics = topics;
         this.sessions = sessions;
@@ -104,6 +107,11 @@ final class NodeBroker implements Broker {
     @Override
     public String protocolOf(String listener) {
         return listeners.protocolOf(listener);
+    }
+
+    @Override
+    public MetadataQuorum metadataQuorum() {
+        return metadata.quorum(nodeId);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Broker.ProducerIdBlock;
+import io.mortise.spi.broker.MetadataQuorum;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.runtime.Scheduler;
 
@@ -173,6 +174,12 @@ public final class Metadata implements AutoCloseable {
             applying.unlock();
         }
         return () -> listeners.remove(listener);
+    }
+
+    /** Who keeps the metadata, as the node of that id, which is this one, knows it. Any thread. */
+    public MetadataQuorum quorum(int nodeId) {
+        MetadataQuorum group = log.quorum();
+        return group == null ? MetadataQuorum.alone(nodeId, image.version()) : group;
     }
 
     /** Shows how the metadata is; until {@code metrics} are closed. */

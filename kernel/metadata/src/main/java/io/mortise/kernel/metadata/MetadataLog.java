@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.metadata;
 
+import io.mortise.spi.broker.MetadataQuorum;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +40,11 @@ public interface MetadataLog extends AutoCloseable {
      * themselves.
      */
     void snapshot() throws IOException;
+
+    /** The group that carries the log, as this node knows it; null if there is none. Any thread. */
+    default @Nullable MetadataQuorum quorum() {
+        return null;
+    }
 
     /** Stops telling; what was committed stays. */
     @Override

@@ -40,8 +40,8 @@ enum TopicConfigKey {
             "segment.bytes",
             "67108864",
             1 << 20,
-            1 << 30,
-            "About how many bytes retention drops at once."),
+            Integer.MAX_VALUE,
+            "About how many bytes retention drops at once; more than 1 GiB counts as that."),
     SEGMENT_MS(
             "segment.ms",
             "604800000",
@@ -52,9 +52,9 @@ enum TopicConfigKey {
             "max.message.bytes",
             "1048588",
             1,
-            100 << 20,
+            Integer.MAX_VALUE,
             "Largest record batch that Kafka clients may send; where it is set, also the largest"
-                    + " payload that others may publish."),
+                    + " payload that others may publish. More than 100 MiB counts as that."),
     MESSAGE_TIMESTAMP_TYPE(
             "message.timestamp.type",
             List.of("CreateTime", "LogAppendTime"),
@@ -80,7 +80,7 @@ enum TopicConfigKey {
             0,
             0,
             "What happens to old records: delete by retention, compact to the last of each key, or"
-                    + " both."),
+                    + " both; empty: nothing."),
     MIN_CLEANABLE_DIRTY_RATIO(
             "min.cleanable.dirty.ratio",
             "double",
@@ -334,6 +334,19 @@ enum TopicConfigKey {
         return type.equals("string") ? name(trimmed) : number(trimmed);
     }
 
+    /** What is in force of a checked value: Kafka takes sizes that are not possible here. */
+    String effective(String checked) {
+        return switch (this) {
+            case SEGMENT_BYTES -> atMost(checked, 1 << 30);
+            case MAX_MESSAGE_BYTES -> atMost(checked, 100 << 20);
+            default -> checked;
+        };
+    }
+
+    private static String atMost(String number, int bound) {
+        return Integer.parseInt(number) > bound ? Integer.toString(bound) : number;
+    }
+
     private String formed(Pattern pattern, String value) {
         if (!pattern.matcher(value).matches()) {
             throw refused(value, "* or partition:broker,partition:broker,...");
@@ -343,6 +356,9 @@ enum TopicConfigKey {
 
     /** Those that are named, once each, in the order that they are listed in. */
     private String list(String value) {
+        if (value.isEmpty()) {
+            return value;
+        }
         List<String> named = List.of(value.toLowerCase(Locale.ROOT).split("\\s*,\\s*", -1));
         if (!allowed.containsAll(named)) {
             throw refused(value, "one or more of " + String.join(", ", allowed));

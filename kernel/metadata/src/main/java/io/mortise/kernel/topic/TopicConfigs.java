@@ -61,7 +61,8 @@ record TopicConfigs(Map<String, String> own, Map<String, String> defaults) {
 
     String inForce(TopicConfigKey key) {
         String value = own.get(key.key);
-        return value != null ? value : defaults.getOrDefault(key.key, key.defaultValue);
+        return key.effective(
+                value != null ? value : defaults.getOrDefault(key.key, key.defaultValue));
     }
 
     /**

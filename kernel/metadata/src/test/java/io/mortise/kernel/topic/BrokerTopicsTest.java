@@ -183,7 +183,7 @@ final class BrokerTopicsTest {
                 "'cleanup.policy'",
                 "'compact, tidy'",
                 "allowed: one or more of delete, compact");
-        refusedConfig(Map.of("cleanup.policy", ""), "'cleanup.policy'", "''");
+        refusedConfig(Map.of("cleanup.policy", ","), "'cleanup.policy'", "','");
         refusedConfig(
                 Map.of("min.cleanable.dirty.ratio", "1.5"),
                 "'min.cleanable.dirty.ratio'",
@@ -212,7 +212,7 @@ final class BrokerTopicsTest {
                 "'QUORUM'",
                 "allowed: DISK, OS, MEMORY");
         refusedConfig(
-                Map.of("segment.bytes", "1"), "'segment.bytes'", "'1'", "1048576 to 1073741824");
+                Map.of("segment.bytes", "1"), "'segment.bytes'", "'1'", "1048576 to 2147483647");
         refusedConfig(Map.of("colour", "red"), "'colour'", "retention.ms");
         refusedConfig(
                 Map.of("storage.engine", "tape"), "'storage.engine'", "'tape'", "memory, segment");

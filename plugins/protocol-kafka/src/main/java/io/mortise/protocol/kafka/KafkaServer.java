@@ -82,7 +82,7 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                         context.broker(),
                         context.scheduler(),
                         context.clock(),
-                        new Services.Settings(config.flag("auto.create.topics")));
+                        new Services.Settings(config.flag("auto.create.topics"), config));
         this.groups =
                 new GroupCoordinators(
                         context,

@@ -92,6 +92,14 @@ class EveryVersionTest {
                     ApiKeys.INIT_PRODUCER_ID,
                     ApiKeys.OFFSET_FOR_LEADER_EPOCH,
                     ApiKeys.DESCRIBE_CONFIGS,
+                    ApiKeys.ALTER_CONFIGS,
+                    ApiKeys.ALTER_REPLICA_LOG_DIRS,
+                    ApiKeys.ELECT_LEADERS,
+                    ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                    ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+                    ApiKeys.DESCRIBE_QUORUM,
+                    ApiKeys.UPDATE_FEATURES,
+                    ApiKeys.LIST_CONFIG_RESOURCES,
                     ApiKeys.DESCRIBE_LOG_DIRS,
                     ApiKeys.SASL_AUTHENTICATE,
                     ApiKeys.CREATE_PARTITIONS,
@@ -189,6 +197,14 @@ class EveryVersionTest {
             case INIT_PRODUCER_ID -> new InitProducerIdRequestData().setTransactionalId(null);
             case OFFSET_FOR_LEADER_EPOCH -> leaderEpoch();
             case DESCRIBE_CONFIGS -> describeConfigs(version);
+            case ALTER_CONFIGS -> ClusterRequests.replaceConfigs();
+            case ALTER_REPLICA_LOG_DIRS -> ClusterRequests.moveLog();
+            case ELECT_LEADERS -> ClusterRequests.elect();
+            case ALTER_PARTITION_REASSIGNMENTS -> ClusterRequests.reassign();
+            case DESCRIBE_QUORUM -> ClusterRequests.describeQuorum();
+            case UPDATE_FEATURES -> ClusterRequests.updateFeatures();
+            case LIST_PARTITION_REASSIGNMENTS, LIST_CONFIG_RESOURCES ->
+                    api.messageType.newRequest();
             case DESCRIBE_LOG_DIRS -> new DescribeLogDirsRequestData().setTopics(null);
             case CREATE_PARTITIONS -> createPartitions();
             case DELETE_GROUPS -> new DeleteGroupsRequestData().setGroupsNames(List.of("none"));

@@ -7,6 +7,7 @@ import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.MetadataQuorum;
 import io.mortise.spi.runtime.Clock;
 
 import org.apache.ratis.client.RaftClient;
@@ -14,6 +15,7 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
@@ -23,7 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -167,36 +173,55 @@ public final class RatisMetadataLog implements MetadataLog {
         }
     }
 
-    /** Whether this node leads the group and may answer for it. */
-    public boolean leads() {
+    @Override
+    public MetadataQuorum quorum() {
+        RaftServer.Division division = division();
+        Map<RaftPeerId, Long> committed = new HashMap<>();
+        RaftPeerId leading = division == null ? null : division.getInfo().getLeaderId();
+        if (division != null) {
+            for (var it : division.getCommitInfos()) {
+                committed.put(RaftPeerId.valueOf(it.getServer().getId()), it.getCommitIndex() + 1);
+            }
+        }
+        int leader = -1;
+        List<MetadataQuorum.Voter> voters = new ArrayList<>();
+        for (RatisSettings.Peer peer : settings.peers()) {
+            RaftPeerId id = GroupProperties.id(peer.id());
+            leader = id.equals(leading) ? peer.id() : leader;
+            voters.add(new MetadataQuorum.Voter(peer.id(), committed.getOrDefault(id, -1L)));
+        }
+        voters.sort(Comparator.comparingInt(MetadataQuorum.Voter::id));
+        return new MetadataQuorum(
+                leader, division == null ? 0 : division.getInfo().getCurrentTerm(), voters);
+    }
+
+    /** This node's part of the group; null while it has none. */
+    private RaftServer.@Nullable Division division() {
         RaftServer serving = server;
         try {
-            return serving != null
-                    && serving.getDivision(GroupProperties.group(settings).getGroupId())
-                            .getInfo()
-                            .isLeaderReady();
+            return serving == null
+                    ? null
+                    : serving.getDivision(GroupProperties.group(settings).getGroupId());
         } catch (IOException e) {
-            return false;
+            return null;
         }
+    }
+
+    /** Whether this node leads the group and may answer for it. */
+    public boolean leads() {
+        RaftServer.Division division = division();
+        return division != null && division.getInfo().isLeaderReady();
     }
 
     /**
      * Whether this node knows no leader: elections go on by themselves, so nothing is to be sent.
      */
     private boolean leaderless() {
-        RaftServer serving = server;
-        try {
-            DivisionInfo info =
-                    serving == null
-                            ? null
-                            : serving.getDivision(GroupProperties.group(settings).getGroupId())
-                                    .getInfo();
-            return info == null
-                    || info.isCandidate()
-                    || (info.isFollower() && info.getLeaderId() == null);
-        } catch (IOException e) {
-            return true;
-        }
+        RaftServer.Division division = division();
+        DivisionInfo info = division == null ? null : division.getInfo();
+        return info == null
+                || info.isCandidate()
+                || (info.isFollower() && info.getLeaderId() == null);
     }
 
     /**

@@ -33,6 +33,7 @@ public final class GroupCoordinators implements AutoCloseable {
 
     private final ProtocolContext context;
     private final GroupSettings settings;
+    private final GroupConfigs configs;
     private final Map<TenantId, TenantGroups> started = new HashMap<>();
     private final Map<TenantId, Boolean> starting = new HashMap<>();
     private boolean ready;
@@ -42,9 +43,15 @@ public final class GroupCoordinators implements AutoCloseable {
     public GroupCoordinators(ProtocolContext context, GroupSettings settings) {
         this.context = context;
         this.settings = settings;
+        this.configs = new GroupConfigs(context.definitions(), context.scheduler(), settings);
         if (context.broker().topics().find(TenantId.DEFAULT, OFFSETS_TOPIC) != null) {
             find(TenantId.DEFAULT);
         }
+    }
+
+    /** What is set on groups; it needs no coordinator. */
+    public GroupConfigs configs() {
+        return configs;
     }
 
     /** The tenant's groups, or null while they are being started: the client asks again. */
@@ -118,5 +125,6 @@ public final class GroupCoordinators implements AutoCloseable {
         closed = true;
         started.values().forEach(TenantGroups::close);
         started.clear();
+        configs.close();
     }
 }

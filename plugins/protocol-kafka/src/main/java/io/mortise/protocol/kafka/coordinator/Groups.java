@@ -106,7 +106,7 @@ public final class Groups implements AutoCloseable {
         metadata.publish();
     }
 
-    private static AbstractConfig config(GroupSettings settings) {
+    static AbstractConfig config(GroupSettings settings) {
         Map<String, Object> values = new HashMap<>(settings.kafka());
         values.putIfAbsent(GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_THREADS_CONFIG, 2);
         values.putIfAbsent(
@@ -138,6 +138,11 @@ public final class Groups implements AutoCloseable {
     /** A topic was deleted. */
     public void topicGone(Uuid topicId) {
         metadata.remove(topicId);
+    }
+
+    /** The configs that are set on a group from now on; empty: none. */
+    void configure(String groupId, Map<String, String> configs) {
+        service.updateGroupConfig(groupId, Utils.mkProperties(configs));
     }
 
     /** The partition that holds a group. */

@@ -24,12 +24,14 @@ final class TenantGroups implements AutoCloseable {
     private final Groups groups;
     private final Elections elections;
     private final Registration topics;
+    private final Registration configs;
     private volatile boolean loaded;
 
     TenantGroups(ProtocolContext context, Topic offsets, GroupSettings settings) {
         this.tenant = offsets.tenant();
         CoordinatorLog log = new TopicCoordinatorLog(offsets);
         this.groups = new Groups(log, settings, context.scheduler(), context.clock());
+        this.configs = GroupConfigs.follow(context.definitions(), tenant, groups::configure);
         this.elections = new Elections(offsets, groups, context.scheduler());
         elections.check();
         this.topics = context.broker().topics().onChange(Runnable::run, new Listener());
@@ -80,6 +82,7 @@ final class TenantGroups implements AutoCloseable {
     @Override
     public void close() {
         topics.close();
+        configs.close();
         elections.close();
         groups.close();
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.kafka.handler;
 
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -83,11 +85,13 @@ record AdminOutcome(String resource, Errors error, Map<String, String> details) 
     private static List<AdminOutcome> grown(
             CreatePartitionsRequestData asked, CreatePartitionsResponseData answer) {
         Map<String, Map<String, String>> counts = new HashMap<>();
-        asked.topics().forEach(it -> counts.put(it.name(), Map.of("partitions", "" + it.count())));
+        asked.topics()
+                .forEach(
+                        it -> counts.put(TOPIC + it.name(), Map.of("partitions", "" + it.count())));
         return asked.validateOnly()
                 ? List.of()
                 : answer.results().stream()
-                        .map(it -> topic(it.name(), it.errorCode(), counts))
+                        .map(it -> of(TOPIC + it.name(), it.errorCode(), counts))
                         .toList();
     }
 
@@ -95,13 +99,21 @@ record AdminOutcome(String resource, Errors error, Map<String, String> details) 
             AlterConfigsRequestData asked, AlterConfigsResponseData answer) {
         Map<String, Map<String, String>> configs = new HashMap<>();
         for (var resource : asked.resources()) {
-            var own = configs.computeIfAbsent(resource.resourceName(), _ -> new HashMap<>());
+            var own =
+                    configs.computeIfAbsent(
+                            named(resource.resourceType(), resource.resourceName()),
+                            _ -> new HashMap<>());
             resource.configs().forEach(it -> own.put(it.name(), String.valueOf(it.value())));
         }
         return asked.validateOnly()
                 ? List.of()
                 : answer.responses().stream()
-                        .map(it -> topic(it.resourceName(), it.errorCode(), configs))
+                        .map(
+                                it ->
+                                        of(
+                                                named(it.resourceType(), it.resourceName()),
+                                                it.errorCode(),
+                                                configs))
                         .toList();
     }
 
@@ -109,21 +121,33 @@ record AdminOutcome(String resource, Errors error, Map<String, String> details) 
             IncrementalAlterConfigsRequestData asked, IncrementalAlterConfigsResponseData answer) {
         Map<String, Map<String, String>> configs = new HashMap<>();
         for (var resource : asked.resources()) {
-            var own = configs.computeIfAbsent(resource.resourceName(), _ -> new HashMap<>());
+            var own =
+                    configs.computeIfAbsent(
+                            named(resource.resourceType(), resource.resourceName()),
+                            _ -> new HashMap<>());
             resource.configs().forEach(it -> own.put(it.name(), String.valueOf(it.value())));
         }
         return asked.validateOnly()
                 ? List.of()
                 : answer.responses().stream()
-                        .map(it -> topic(it.resourceName(), it.errorCode(), configs))
+                        .map(
+                                it ->
+                                        of(
+                                                named(it.resourceType(), it.resourceName()),
+                                                it.errorCode(),
+                                                configs))
                         .toList();
     }
 
+    private static String named(byte resourceType, String name) {
+        return ConfigResource.Type.forId(resourceType).name().toLowerCase(Locale.ROOT) + " " + name;
+    }
+
     /** What was refused is left out: it may be a broker's setting with a password. */
-    private static AdminOutcome topic(
-            String name, short error, Map<String, Map<String, String>> details) {
+    private static AdminOutcome of(
+            String resource, short error, Map<String, Map<String, String>> details) {
         return new AdminOutcome(
-                TOPIC + name, error, error == 0 ? details.getOrDefault(name, Map.of()) : Map.of());
+                resource, error, error == 0 ? details.getOrDefault(resource, Map.of()) : Map.of());
     }
 
     /** Kafka Streams does this to its repartition topics all day; that is no administration. */

@@ -1,64 +1,52 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-
 package io.mortise.protocol.kafka.handler;
 
+import io.mortise.protocol.kafka.coordinator.GroupConfigs;
+import io.mortise.protocol.kafka.handler.ConfigEdits.Edit;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.protocol.kafka.session.RequestHandler;
-import io.mortise.spi.broker.Topic;
 
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.AlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsResourceResponse;
-import org.jspecify.annotations.Nullable;
 
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 
-/** Replaces the configs of topics: what is not named is reset. */
+/** Replaces the configs of topics and groups: what is not named is reset. */
 public final class AlterConfigsHandler implements RequestHandler<AlterConfigsRequestData> {
     private final Services services;
+    private final GroupConfigs groups;
 
-    public AlterConfigsHandler(Services services) {
+    public AlterConfigsHandler(Services services, GroupConfigs groups) {
         this.services = services;
+        this.groups = groups;
     }
 
     @Override
     public void handle(Request<AlterConfigsRequestData> request) {
         var response = new AlterConfigsResponseData();
-        Completions completions = new Completions();
         var change =
                 new ConfigChange(
-                        services,
-                        request.connection(),
-                        request.message().validateOnly(),
-                        completions);
+                        services, groups, request.connection(), request.message().validateOnly());
         for (AlterConfigsResource asked : request.message().resources()) {
             var answer =
                     new AlterConfigsResourceResponse()
                             .setResourceType(asked.resourceType())
                             .setResourceName(asked.resourceName());
             response.responses().add(answer);
+            List<Edit> edits =
+                    asked.configs().stream()
+                            .map(it -> new Edit(it.name(), OpType.SET.id(), it.value()))
+                            .toList();
             change.apply(
                     asked.resourceType(),
                     asked.resourceName(),
-                    topic -> changes(topic, asked),
+                    new ConfigEdits(edits, true),
                     (error, message) -> answer.setErrorCode(error.code()).setErrorMessage(message));
         }
-        completions.then(() -> request.respond(response));
-    }
-
-    private static Map<String, @Nullable String> changes(Topic topic, AlterConfigsResource asked) {
-        Map<String, @Nullable String> changes = new HashMap<>();
-        topic.configs().keySet().forEach(key -> changes.put(key, null));
-        for (AlterableConfig config : asked.configs()) {
-            if (config.value() == null) {
-                throw new IllegalArgumentException(config.name() + " without a value");
-            }
-            changes.put(config.name(), config.value());
-        }
-        return changes;
+        change.then(() -> request.respond(response));
     }
 }

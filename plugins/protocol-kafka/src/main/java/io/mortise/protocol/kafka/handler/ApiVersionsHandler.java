@@ -19,11 +19,7 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
     private static final Pattern SOFTWARE =
             Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
 
-    private static final String GROUP_VERSION = "group.version";
     private static final short WITH_SOFTWARE = 3;
-
-    /** From here on a supported feature may have 0 as its lowest level. */
-    private static final short WITH_LEVEL_0 = 4;
 
     private final ApiTable apis;
 
@@ -46,27 +42,8 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
         }
         request.respond(
                 legal
-                        ? versions(request.version())
+                        ? Features.addTo(apis.versions(), request.version())
                         : new ApiVersionsResponseData()
                                 .setErrorCode(Errors.INVALID_REQUEST.code()));
-    }
-
-    private ApiVersionsResponseData versions(short version) {
-        ApiVersionsResponseData response = apis.versions().setFinalizedFeaturesEpoch(0);
-        if (version >= WITH_LEVEL_0) {
-            response.supportedFeatures()
-                    .add(
-                            new ApiVersionsResponseData.SupportedFeatureKey()
-                                    .setName(GROUP_VERSION)
-                                    .setMinVersion((short) 0)
-                                    .setMaxVersion((short) 1));
-        }
-        response.finalizedFeatures()
-                .add(
-                        new ApiVersionsResponseData.FinalizedFeatureKey()
-                                .setName(GROUP_VERSION)
-                                .setMinVersionLevel((short) 1)
-                                .setMaxVersionLevel((short) 1));
-        return response;
     }
 }

@@ -1,17 +1,24 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-
 package io.mortise.protocol.kafka.handler;
 
+import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Topics.ConfigKey;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** What this broker would say of itself in Kafka's {@code server.properties}. */
 final class BrokerConfigs {
+    private static final String PLUGIN = "plugins.protocol-kafka";
+
     /** Kafka's names for what holds where a topic has no config of its own. */
     private static final Map<String, String> OF_TOPICS =
             Map.ofEntries(
@@ -35,39 +42,120 @@ final class BrokerConfigs {
                     Map.entry("segment.ms", "log.roll.ms"),
                     Map.entry("unclean.leader.election.enable", "unclean.leader.election.enable"));
 
+    /** Kafka's names for settings of the plugin that have another one here. */
+    private static final Map<String, String> RENAMED =
+            Map.of(
+                    "auto.create.topics", "auto.create.topics.enable",
+                    "groups.partitions", "offsets.topic.num.partitions",
+                    "request.max.bytes", "socket.request.max.bytes");
+
+    /** Settings of the plugin that have Kafka's names. No other is shown: it may be a secret. */
+    private static final Pattern AS_IN_KAFKA =
+            Pattern.compile(
+                    "(connections|group|max\\.incremental|offsets|producer|share|socket"
+                            + "|transaction|transactional)\\..*");
+
+    private static final String ONE_REPLICA = "A partition has one replica.";
+
     private BrokerConfigs() {}
 
-    /** All of them, by name. */
+    /** All of them, by name. Asks the file system: on no event loop. */
     static List<ConfigKey> all(Services services) {
-        List<ConfigKey> configs = new ArrayList<>();
-        String id = Integer.toString(services.broker().self().id());
-        configs.add(new ConfigKey("broker.id", "int", id, "This node."));
-        configs.add(new ConfigKey("node.id", "int", id, "This node."));
-        configs.add(
-                new ConfigKey(
-                        "auto.create.topics.enable",
-                        "boolean",
-                        Boolean.toString(services.settings().autoCreateTopics()),
-                        "Whether asking for a topic creates it: auto.create.topics of the plugin"
-                                + " protocol-kafka."));
-        configs.add(new ConfigKey("delete.topic.enable", "boolean", "true", "Always."));
-        configs.add(
-                new ConfigKey(
-                        "default.replication.factor", "int", "1", "A partition has one replica."));
-        configs.add(
-                new ConfigKey(
-                        "num.partitions",
-                        "int",
-                        Integer.toString(services.topics().defaultPartitions()),
-                        "Partitions of a topic that asks for no number:"
-                                + " topics.defaults.partitions."));
+        List<ConfigKey> configs = new ArrayList<>(ofNode(services));
         for (ConfigKey key : services.topics().configKeys()) {
             String name = OF_TOPICS.get(key.name());
             if (name != null) {
                 configs.add(new ConfigKey(name, key.type(), key.defaultValue(), key.doc()));
             }
         }
+        for (var setting : services.settings().all().values().entrySet()) {
+            String name = kafkaName(setting.getKey());
+            if (name != null) {
+                String doc = "The setting " + setting.getKey() + " of " + PLUGIN + ".";
+                configs.add(new ConfigKey(name, type(setting.getValue()), setting.getValue(), doc));
+            }
+        }
         configs.sort(Comparator.comparing(ConfigKey::name));
         return configs;
+    }
+
+    private static List<ConfigKey> ofNode(Services services) {
+        Broker broker = services.broker();
+        String id = Integer.toString(broker.self().id());
+        String partitions = Integer.toString(services.topics().defaultPartitions());
+        String directories =
+                broker.logDirectories().stream()
+                        .map(Broker.LogDirectory::path)
+                        .collect(Collectors.joining(","));
+        return List.of(
+                new ConfigKey("broker.id", "int", id, "This node."),
+                new ConfigKey("node.id", "int", id, "This node."),
+                new ConfigKey(
+                        "advertised.listeners",
+                        "list",
+                        listeners(broker),
+                        "Where clients reach Kafka's protocol, by the name of each listener."),
+                new ConfigKey("log.dirs", "list", directories, "Of all storage engines."),
+                new ConfigKey("delete.topic.enable", "boolean", "true", "Always."),
+                new ConfigKey("default.replication.factor", "int", "1", ONE_REPLICA),
+                new ConfigKey("offsets.topic.replication.factor", "int", "1", ONE_REPLICA),
+                new ConfigKey(
+                        "num.partitions",
+                        "int",
+                        partitions,
+                        "Partitions of a topic that asks for no number:"
+                                + " topics.defaults.partitions."));
+    }
+
+    private static String listeners(Broker broker) {
+        List<String> listeners = new ArrayList<>();
+        for (Broker.Endpoint it : broker.self().endpoints()) {
+            if (broker.protocolOf(it.listener()).equals("kafka")) {
+                String host = it.host().contains(":") ? "[" + it.host() + "]" : it.host();
+                listeners.add(
+                        it.listener().toUpperCase(Locale.ROOT) + "://" + host + ":" + it.port());
+            }
+        }
+        return String.join(",", listeners);
+    }
+
+    private static @Nullable String kafkaName(String setting) {
+        return AS_IN_KAFKA.matcher(setting).matches() ? setting : RENAMED.get(setting);
+    }
+
+    private static String type(String value) {
+        if (value.equals("true") || value.equals("false")) {
+            return "boolean";
+        }
+        try {
+            long number = Long.parseLong(value);
+            return number == (int) number ? "int" : "long";
+        } catch (NumberFormatException e) {
+            return "string";
+        }
+    }
+
+    /** What to tell who wants to set a config of that name. */
+    static String whyReadOnly(Services services, String name) {
+        String refusal = "broker config '" + name + "' cannot be set while Mortise runs: ";
+        if (name.equals("num.partitions")) {
+            return refusal + "set topics.defaults.partitions in mortise.yaml";
+        }
+        for (var topicConfig : OF_TOPICS.entrySet()) {
+            if (topicConfig.getValue().equals(name)) {
+                return refusal
+                        + "set "
+                        + topicConfig.getKey()
+                        + " on a topic, or under topics.defaults in mortise.yaml";
+            }
+        }
+        for (String setting : services.settings().all().values().keySet()) {
+            if (name.equals(kafkaName(setting))) {
+                return refusal + "set " + setting + " under " + PLUGIN + " in mortise.yaml";
+            }
+        }
+        return name.contains(".throttled.") || name.startsWith("replica.")
+                ? refusal + "a partition has one replica, so there is no replication to throttle"
+                : refusal + "its settings are in mortise.yaml";
     }
 }

@@ -1,10 +1,11 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-
 package io.mortise.protocol.kafka.handler;
 
-import io.mortise.protocol.kafka.session.Identity;
+import io.mortise.protocol.kafka.coordinator.GroupConfigs;
+import io.mortise.protocol.kafka.mapping.RefusalErrors;
 import io.mortise.protocol.kafka.session.KafkaConnection;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
 
@@ -12,65 +13,126 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
 import java.util.Map;
 
-/** Changes the configs of one resource, as the old and the new request for that ask alike. */
+/** Changes the configs of resources, as the old and the new request for that ask alike. */
 final class ConfigChange {
+    static final String NO_GROUP_ID = "the group's id is empty";
+
     private final Services services;
+    private final GroupConfigs groups;
     private final KafkaConnection connection;
     private final boolean validateOnly;
-    private final Completions completions;
+    private final Completions completions = new Completions();
 
-    /** What the configs of a topic become. */
-    interface Change {
-        /**
-         * @return null values are reset
-         * @throws IllegalArgumentException what is asked for makes no sense; the message says why
-         */
-        Map<String, @Nullable String> of(Topic topic);
-    }
-
-    /**
-     * @param completions what is under way is added there
-     */
     ConfigChange(
             Services services,
+            GroupConfigs groups,
             KafkaConnection connection,
-            boolean validateOnly,
-            Completions completions) {
+            boolean validateOnly) {
         this.services = services;
+        this.groups = groups;
         this.connection = connection;
         this.validateOnly = validateOnly;
-        this.completions = completions;
     }
 
-    /** Applies the change, or tells {@code failure} why not. */
-    void apply(byte resourceType, String name, Change change, Completions.Failure failure) {
-        Identity client = connection.identity();
+    /** Of a type of resource other than topic, group and broker. */
+    static String whyNoConfigs(byte resourceType) {
+        return switch (ConfigResource.Type.forId(resourceType)) {
+            case BROKER_LOGGER -> "Mortise's log levels are set in conf/logging.properties";
+            case CLIENT_METRICS -> "Mortise does not collect clients' metrics (KIP-714)";
+            default -> "resource type " + resourceType + " is unknown";
+        };
+    }
+
+    /** Begins the change, or tells {@code failure} why not. */
+    void apply(byte resourceType, String name, ConfigEdits edits, Completions.Failure failure) {
+        switch (ConfigResource.Type.forId(resourceType)) {
+            case TOPIC -> alterTopic(name, edits, failure);
+            case GROUP -> alterGroup(name, edits, failure);
+            case BROKER -> alterBroker(edits, failure);
+            default -> failure.failed(Errors.INVALID_REQUEST, whyNoConfigs(resourceType));
+        }
+    }
+
+    /** When all changes are done or have failed, on whatever thread. */
+    void then(Runnable next) {
+        completions.then(next);
+    }
+
+    private void alterTopic(String name, ConfigEdits edits, Completions.Failure failure) {
         Topic topic = services.find(connection, name);
-        if (ConfigResource.Type.forId(resourceType) != ConfigResource.Type.TOPIC) {
-            failure.failed(Errors.INVALID_REQUEST, "only configs of topics can be changed");
-        } else if (!Access.topic(client, Operation.ALTER_CONFIGS, name)) {
+        if (!Access.topic(connection.identity(), Operation.ALTER_CONFIGS, name)) {
             failure.failed(Errors.TOPIC_AUTHORIZATION_FAILED, "no right to alter configs");
         } else if (topic == null) {
             failure.failed(Errors.UNKNOWN_TOPIC_OR_PARTITION, "no topic '" + name + "'");
         } else if (topic.internal()) {
             failure.failed(Errors.POLICY_VIOLATION, name + " is the broker's own");
         } else {
-            apply(topic, change, failure);
+            alterTopic(topic, edits, failure);
         }
     }
 
-    private void apply(Topic topic, Change change, Completions.Failure failure) {
+    private void alterTopic(Topic topic, ConfigEdits edits, Completions.Failure failure) {
         try {
-            Map<String, @Nullable String> changes = change.of(topic);
+            var changes = edits.changes(topic.configs().keySet(), name -> list(topic, name));
             completions.add(
                     validateOnly
                             ? services.topics().validateConfig(topic.id(), changes)
                             : services.topics().alterConfig(topic.id(), changes),
                     failure);
-        } catch (IllegalArgumentException e) {
-            failure.failed(Errors.INVALID_REQUEST, String.valueOf(e.getMessage()));
+        } catch (RefusedException e) {
+            failure.failed(RefusalErrors.of(e), RefusalErrors.message(e));
         }
+    }
+
+    private @Nullable String list(Topic topic, String name) {
+        boolean list =
+                services.topics().configKeys().stream()
+                        .anyMatch(key -> key.name().equals(name) && key.type().equals("list"));
+        return list ? topic.config(name) : null;
+    }
+
+    private void alterGroup(String id, ConfigEdits edits, Completions.Failure failure) {
+        if (!Access.group(connection.identity(), Operation.ALTER_CONFIGS, id)) {
+            failure.failed(Errors.GROUP_AUTHORIZATION_FAILED, "no right to alter configs");
+        } else if (id.isEmpty()) {
+            failure.failed(Errors.INVALID_REQUEST, NO_GROUP_ID);
+        } else {
+            completions.add(
+                    groups.alter(
+                            Services.tenant(connection),
+                            id,
+                            own -> edited(own, edits),
+                            validateOnly),
+                    failure);
+        }
+    }
+
+    private static Map<String, String> edited(Map<String, String> own, ConfigEdits edits) {
+        Map<String, String> edited = new HashMap<>(own);
+        edits.changes(own.keySet(), _ -> null)
+                .forEach((name, value) -> edited.compute(name, (_, _) -> value));
+        return edited;
+    }
+
+    /**
+     * A broker has no dynamic configs, so deleting one succeeds: the tool for reassignments ends by
+     * deleting throttles, whether there are any or not.
+     */
+    private void alterBroker(ConfigEdits edits, Completions.Failure failure) {
+        if (!Access.cluster(connection.identity(), Operation.ALTER_CONFIGS)) {
+            failure.failed(Errors.CLUSTER_AUTHORIZATION_FAILED, "no right to alter configs");
+            return;
+        }
+        edits.edits().stream()
+                .filter(edit -> !edit.deletes())
+                .findFirst()
+                .ifPresent(
+                        edit ->
+                                failure.failed(
+                                        Errors.INVALID_REQUEST,
+                                        BrokerConfigs.whyReadOnly(services, edit.name())));
     }
 }

@@ -21,6 +21,8 @@ import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicCo
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,8 +30,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Creates topics. Every topic has one replica: what asks for more is refused. */
+/** Creates topics. Every topic has one replica, whatever it asks for. */
 public final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequestData> {
+    private static final Logger LOG = LoggerFactory.getLogger(CreateTopicsHandler.class);
+    private static final String ANY_FACTOR = "accept.any.replication.factor";
     private static final int BY_DEFAULT = -1;
 
     private final Services services;
@@ -80,15 +84,20 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
     }
 
     private @Nullable Fault sizeFault(CreatableTopic asked) {
-        int nodes = services.broker().nodes().size();
-        if (asked.replicationFactor() != BY_DEFAULT && asked.replicationFactor() != 1) {
+        int factor = asked.replicationFactor();
+        if (factor < 1 && factor != BY_DEFAULT) {
+            return new Fault(
+                    Errors.INVALID_REPLICATION_FACTOR, factor + " is no replication factor");
+        }
+        if (factor > 1 && !services.settings().all().flag(ANY_FACTOR)) {
             return new Fault(
                     Errors.INVALID_REPLICATION_FACTOR,
                     "replication factor "
-                            + asked.replicationFactor()
-                            + " on "
-                            + nodes
-                            + " node(s): only 1 is supported");
+                            + factor
+                            + ": a partition has one replica here. Ask for 1 or -1, or have any"
+                            + " factor taken as 1: "
+                            + ANY_FACTOR
+                            + " under plugins.protocol-kafka in mortise.yaml");
         }
         return asked.numPartitions() == BY_DEFAULT || asked.numPartitions() > 0
                 ? null
@@ -151,8 +160,17 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
             Identity client = request.connection().identity();
             completions.add(
                     services.topics().create(spec),
-                    topic -> describe(client, topic, result),
+                    topic -> {
+                        warnOfReplicas(topic, asked.replicationFactor());
+                        describe(client, topic, result);
+                    },
                     (error, message) -> fail(result, error, message));
+        }
+    }
+
+    private static void warnOfReplicas(Topic topic, int factor) {
+        if (factor > 1) {
+            LOG.warn("{} asked for {} replicas of each partition and has one", topic, factor);
         }
     }
 
@@ -164,12 +182,13 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
         }
         result.setNumPartitions(topic.partitionCount()).setReplicationFactor((short) 1);
         for (ConfigKey key : services.topics().configKeys()) {
+            ConfigValue config = ConfigValue.ofTopic(topic, key);
             result.configs()
                     .add(
                             new CreatableTopicConfigs()
                                     .setName(key.name())
-                                    .setValue(topic.config(key.name()))
-                                    .setConfigSource(TopicConfigs.source(topic, key)));
+                                    .setValue(config.value())
+                                    .setConfigSource(config.source()));
         }
     }
 

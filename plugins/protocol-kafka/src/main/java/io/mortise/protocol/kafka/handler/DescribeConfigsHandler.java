@@ -1,9 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-
 package io.mortise.protocol.kafka.handler;
 
-import io.mortise.protocol.kafka.session.Identity;
+import io.mortise.protocol.kafka.coordinator.GroupConfigs;
+import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.protocol.kafka.session.RequestHandler;
 import io.mortise.spi.broker.Topic;
@@ -14,131 +14,145 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
-import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Configs of topics, and those of the broker that Kafka's tools look at. */
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Configs of topics and groups, and those of the broker that Kafka's tools look at. */
 public final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequestData> {
     private final Services services;
+    private final GroupConfigs groups;
 
-    public DescribeConfigsHandler(Services services) {
+    public DescribeConfigsHandler(Services services, GroupConfigs groups) {
         this.services = services;
+        this.groups = groups;
     }
 
     @Override
     public void handle(Request<DescribeConfigsRequestData> request) {
-        DescribeConfigsResponseData response = new DescribeConfigsResponseData();
-        for (DescribeConfigsResource asked : request.message().resources()) {
-            DescribeConfigsResult result =
-                    new DescribeConfigsResult()
-                            .setResourceType(asked.resourceType())
-                            .setResourceName(asked.resourceName());
-            response.results().add(result);
-            switch (ConfigResource.Type.forId(asked.resourceType())) {
-                case TOPIC -> describeTopic(request, asked, result);
-                case BROKER -> describeBroker(request, asked, result);
-                default ->
-                        fail(
-                                result,
-                                Errors.INVALID_REQUEST,
-                                "only topics and brokers have configs");
-            }
-        }
-        request.respond(response);
+        new Answer(request).give();
     }
 
-    private void describeTopic(
-            Request<DescribeConfigsRequestData> request,
-            DescribeConfigsResource asked,
-            DescribeConfigsResult result) {
-        String name = asked.resourceName();
-        Identity client = request.connection().identity();
-        Topic topic = services.find(request.connection(), name);
-        if (!Access.topic(client, Operation.DESCRIBE_CONFIGS, name)) {
-            fail(result, Errors.TOPIC_AUTHORIZATION_FAILED, null);
-        } else if (topic == null) {
-            fail(result, Errors.UNKNOWN_TOPIC_OR_PARTITION, null);
-        } else {
-            for (ConfigKey key : services.topics().configKeys()) {
-                if (wanted(asked, key.name())) {
-                    result.configs().add(describe(request.message(), topic, key));
+    /** To one request, which asks for the keys of groups and of the broker once at most. */
+    private final class Answer {
+        private final Request<DescribeConfigsRequestData> request;
+        private final KafkaConnection connection;
+        private final Completions completions = new Completions();
+        private @Nullable CompletionStage<List<ConfigKey>> groupKeys;
+        private @Nullable CompletionStage<List<ConfigKey>> brokerKeys;
+
+        Answer(Request<DescribeConfigsRequestData> request) {
+            this.request = request;
+            this.connection = request.connection();
+        }
+
+        void give() {
+            var response = new DescribeConfigsResponseData();
+            for (DescribeConfigsResource asked : request.message().resources()) {
+                var result =
+                        new DescribeConfigsResult()
+                                .setResourceType(asked.resourceType())
+                                .setResourceName(asked.resourceName());
+                response.results().add(result);
+                switch (ConfigResource.Type.forId(asked.resourceType())) {
+                    case TOPIC -> describeTopic(asked, result);
+                    case GROUP -> describeGroup(asked, result);
+                    case BROKER -> describeBroker(asked, result);
+                    default ->
+                            fail(
+                                    result,
+                                    Errors.INVALID_REQUEST,
+                                    ConfigChange.whyNoConfigs(asked.resourceType()));
+                }
+            }
+            completions.then(() -> request.respond(response));
+        }
+
+        private void describeTopic(DescribeConfigsResource asked, DescribeConfigsResult result) {
+            String name = asked.resourceName();
+            Topic topic = services.find(connection, name);
+            if (!Access.topic(connection.identity(), Operation.DESCRIBE_CONFIGS, name)) {
+                fail(result, Errors.TOPIC_AUTHORIZATION_FAILED);
+            } else if (topic == null) {
+                fail(result, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+            } else {
+                List<ConfigKey> keys = services.topics().configKeys();
+                add(asked, keys, key -> ConfigValue.ofTopic(topic, key), result);
+            }
+        }
+
+        private void describeGroup(DescribeConfigsResource asked, DescribeConfigsResult result) {
+            String id = asked.resourceName();
+            if (!Access.group(connection.identity(), Operation.DESCRIBE_CONFIGS, id)) {
+                fail(result, Errors.GROUP_AUTHORIZATION_FAILED);
+            } else if (id.isEmpty()) {
+                fail(result, Errors.INVALID_REQUEST, ConfigChange.NO_GROUP_ID);
+            } else {
+                if (groupKeys == null) {
+                    groupKeys = groups.keys();
+                }
+                Map<String, String> own = groups.of(Services.tenant(connection), id);
+                addLater(asked, groupKeys, key -> ConfigValue.ofGroup(own, key), result);
+            }
+        }
+
+        private void describeBroker(DescribeConfigsResource asked, DescribeConfigsResult result) {
+            String self = Integer.toString(services.broker().self().id());
+            if (!Access.cluster(connection.identity(), Operation.DESCRIBE_CONFIGS)) {
+                fail(result, Errors.CLUSTER_AUTHORIZATION_FAILED);
+            } else if (asked.resourceName().equals(self)) {
+                if (brokerKeys == null) {
+                    brokerKeys =
+                            CompletableFuture.supplyAsync(
+                                    () -> BrokerConfigs.all(services),
+                                    services.scheduler()::execute);
+                }
+                addLater(asked, brokerKeys, ConfigValue::ofBroker, result);
+            } else if (!asked.resourceName().isEmpty()) { // empty: the cluster has no defaults
+                fail(
+                        result,
+                        Errors.INVALID_REQUEST,
+                        "broker '" + asked.resourceName() + "' is not this one, " + self);
+            }
+        }
+
+        private void addLater(
+                DescribeConfigsResource asked,
+                CompletionStage<List<ConfigKey>> keys,
+                Function<ConfigKey, ConfigValue> values,
+                DescribeConfigsResult result) {
+            completions.add(
+                    keys,
+                    known -> add(asked, known, values, result),
+                    (error, message) -> fail(result, error, message));
+        }
+
+        private void add(
+                DescribeConfigsResource asked,
+                List<ConfigKey> keys,
+                Function<ConfigKey, ConfigValue> values,
+                DescribeConfigsResult result) {
+            boolean readOnly = asked.resourceType() == ConfigResource.Type.BROKER.id();
+            List<String> names = asked.configurationKeys();
+            for (ConfigKey key : keys) {
+                if (names == null || names.isEmpty() || names.contains(key.name())) {
+                    result.configs().add(values.apply(key).described(request.message(), readOnly));
                 }
             }
         }
     }
 
-    private static DescribeConfigsResourceResult describe(
-            DescribeConfigsRequestData asked, Topic topic, ConfigKey key) {
-        byte source = TopicConfigs.source(topic, key);
-        String value = topic.config(key.name());
-        var config =
-                new DescribeConfigsResourceResult()
-                        .setName(key.name())
-                        .setValue(value)
-                        .setConfigSource(source)
-                        .setConfigType(TopicConfigs.type(key))
-                        .setDocumentation(asked.includeDocumentation() ? key.doc() : null);
-        if (asked.includeSynonyms()) {
-            if (source != TopicConfigs.DEFAULT_CONFIG) {
-                config.synonyms().add(synonym(key.name(), value, source));
-            }
-            config.synonyms()
-                    .add(synonym(key.name(), key.defaultValue(), TopicConfigs.DEFAULT_CONFIG));
-        }
-        return config;
+    private static void fail(DescribeConfigsResult result, Errors error) {
+        fail(result, error, error.message());
     }
 
-    private static DescribeConfigsSynonym synonym(String name, String value, byte source) {
-        return new DescribeConfigsSynonym().setName(name).setValue(value).setSource(source);
-    }
-
-    private void describeBroker(
-            Request<DescribeConfigsRequestData> request,
-            DescribeConfigsResource asked,
-            DescribeConfigsResult result) {
-        String self = Integer.toString(services.broker().self().id());
-        if (!Access.cluster(request.connection().identity(), Operation.DESCRIBE_CONFIGS)) {
-            fail(result, Errors.CLUSTER_AUTHORIZATION_FAILED, null);
-        } else if (asked.resourceName().equals(self)) {
-            for (ConfigKey config : BrokerConfigs.all(services)) {
-                if (wanted(asked, config.name())) {
-                    result.configs().add(describe(request.message(), config));
-                }
-            }
-        } else if (!asked.resourceName().isEmpty()) { // the empty name: the cluster has no defaults
-            fail(
-                    result,
-                    Errors.INVALID_REQUEST,
-                    "broker '" + asked.resourceName() + "' is not this one, " + self);
-        }
-    }
-
-    private static DescribeConfigsResourceResult describe(
-            DescribeConfigsRequestData asked, ConfigKey config) {
-        byte source = TopicConfigs.STATIC_BROKER_CONFIG;
-        var described =
-                new DescribeConfigsResourceResult()
-                        .setName(config.name())
-                        .setValue(config.defaultValue())
-                        .setReadOnly(true)
-                        .setConfigSource(source)
-                        .setConfigType(TopicConfigs.type(config))
-                        .setDocumentation(asked.includeDocumentation() ? config.doc() : null);
-        if (asked.includeSynonyms()) {
-            described.synonyms().add(synonym(config.name(), config.defaultValue(), source));
-        }
-        return described;
-    }
-
-    private static boolean wanted(DescribeConfigsResource asked, String name) {
-        return asked.configurationKeys() == null || asked.configurationKeys().contains(name);
-    }
-
-    private static void fail(DescribeConfigsResult result, Errors error, @Nullable String message) {
-        result.setErrorCode(error.code())
-                .setErrorMessage(message == null ? error.message() : message);
+    private static void fail(DescribeConfigsResult result, Errors error, String message) {
+        result.setErrorCode(error.code()).setErrorMessage(message);
     }
 }

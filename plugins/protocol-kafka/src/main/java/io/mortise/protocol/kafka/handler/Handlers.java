@@ -33,10 +33,11 @@ public final class Handlers {
                         new AuditedHandler<>(audit, new DeleteRecordsHandler(services)))
                 .add(Api.INIT_PRODUCER_ID, new InitProducerIdHandler(services))
                 .add(Api.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(services))
-                .add(Api.DESCRIBE_CONFIGS, new DescribeConfigsHandler(services))
+                .add(Api.DESCRIBE_CONFIGS, new DescribeConfigsHandler(services, groups.configs()))
                 .add(
                         Api.ALTER_CONFIGS,
-                        new AuditedHandler<>(audit, new AlterConfigsHandler(services)))
+                        new AuditedHandler<>(
+                                audit, new AlterConfigsHandler(services, groups.configs())))
                 .add(Api.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(services))
                 .add(Api.SASL_AUTHENTICATE, new SaslAuthenticateHandler())
                 .add(
@@ -44,11 +45,27 @@ public final class Handlers {
                         new AuditedHandler<>(audit, new CreatePartitionsHandler(services)))
                 .add(
                         Api.INCREMENTAL_ALTER_CONFIGS,
-                        new AuditedHandler<>(audit, new IncrementalAlterConfigsHandler(services)))
+                        new AuditedHandler<>(
+                                audit,
+                                new IncrementalAlterConfigsHandler(services, groups.configs())))
                 .add(Api.DESCRIBE_CLUSTER, new DescribeClusterHandler(services))
                 .add(Api.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(services));
+        addCluster(apis, services, groups);
         addGroups(apis, services, groups, audit);
         return apis;
+    }
+
+    /** None of these changes anything, so none is audited. */
+    private static void addCluster(ApiTable apis, Services services, GroupCoordinators groups) {
+        apis.add(Api.ALTER_REPLICA_LOG_DIRS, new AlterReplicaLogDirsHandler(services))
+                .add(Api.ELECT_LEADERS, new ElectLeadersHandler(services))
+                .add(Api.ALTER_PARTITION_REASSIGNMENTS, new AlterReassignmentsHandler(services))
+                .add(Api.LIST_PARTITION_REASSIGNMENTS, new ListReassignmentsHandler())
+                .add(Api.DESCRIBE_QUORUM, new DescribeQuorumHandler(services))
+                .add(Api.UPDATE_FEATURES, new UpdateFeaturesHandler())
+                .add(
+                        Api.LIST_CONFIG_RESOURCES,
+                        new ListConfigResourcesHandler(services, groups.configs()));
     }
 
     private static void addGroups(

@@ -11,6 +11,7 @@ import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.plugin.PluginConfig;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 
@@ -30,8 +31,9 @@ public record Services(Broker broker, Scheduler scheduler, Clock clock, Settings
      * Settings of the plugin.
      *
      * @param autoCreateTopics whether asking for a topic's metadata may create it
+     * @param all every setting, by its name in the descriptor
      */
-    public record Settings(boolean autoCreateTopics) {}
+    public record Settings(boolean autoCreateTopics, PluginConfig all) {}
 
     Topics topics() {
         return broker.topics();

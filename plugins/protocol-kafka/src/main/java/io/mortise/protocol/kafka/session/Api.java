@@ -3,6 +3,8 @@
 package io.mortise.protocol.kafka.session;
 
 import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -15,7 +17,9 @@ import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -23,8 +27,10 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -34,6 +40,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -64,15 +71,22 @@ public enum Api {
     OFFSET_FOR_LEADER_EPOCH(23, 2, 4, 4),
     DESCRIBE_CONFIGS(32, 1, 4, 4),
     ALTER_CONFIGS(33, 0, 2, 2),
+    ALTER_REPLICA_LOG_DIRS(34, 1, 2, 2),
     DESCRIBE_LOG_DIRS(35, 1, 5, 2),
     SASL_AUTHENTICATE(36, 0, 2, 2),
     CREATE_PARTITIONS(37, 0, 3, 2),
     DELETE_GROUPS(42, 0, 2, 2),
+    ELECT_LEADERS(43, 0, 2, 2),
     INCREMENTAL_ALTER_CONFIGS(44, 0, 1, 1),
+    ALTER_PARTITION_REASSIGNMENTS(45, 0, 1, 0),
+    LIST_PARTITION_REASSIGNMENTS(46, 0, 0, 0),
     OFFSET_DELETE(47, 0, 0, Api.NEVER),
+    DESCRIBE_QUORUM(55, 0, 2, 0),
+    UPDATE_FEATURES(57, 0, 2, 0),
     DESCRIBE_CLUSTER(60, 0, 2, 0),
     CONSUMER_GROUP_HEARTBEAT(68, 0, 1, 0),
     CONSUMER_GROUP_DESCRIBE(69, 0, 1, 0),
+    LIST_CONFIG_RESOURCES(74, 0, 1, 0),
     DESCRIBE_TOPIC_PARTITIONS(75, 0, 0, 0);
 
     private static final int NEVER = Integer.MAX_VALUE;
@@ -147,15 +161,22 @@ public enum Api {
             case OFFSET_FOR_LEADER_EPOCH -> new OffsetForLeaderEpochRequestData();
             case DESCRIBE_CONFIGS -> new DescribeConfigsRequestData();
             case ALTER_CONFIGS -> new AlterConfigsRequestData();
+            case ALTER_REPLICA_LOG_DIRS -> new AlterReplicaLogDirsRequestData();
             case DESCRIBE_LOG_DIRS -> new DescribeLogDirsRequestData();
             case SASL_AUTHENTICATE -> new SaslAuthenticateRequestData();
             case CREATE_PARTITIONS -> new CreatePartitionsRequestData();
             case DELETE_GROUPS -> new DeleteGroupsRequestData();
+            case ELECT_LEADERS -> new ElectLeadersRequestData();
             case INCREMENTAL_ALTER_CONFIGS -> new IncrementalAlterConfigsRequestData();
+            case ALTER_PARTITION_REASSIGNMENTS -> new AlterPartitionReassignmentsRequestData();
+            case LIST_PARTITION_REASSIGNMENTS -> new ListPartitionReassignmentsRequestData();
             case OFFSET_DELETE -> new OffsetDeleteRequestData();
+            case DESCRIBE_QUORUM -> new DescribeQuorumRequestData();
+            case UPDATE_FEATURES -> new UpdateFeaturesRequestData();
             case DESCRIBE_CLUSTER -> new DescribeClusterRequestData();
             case CONSUMER_GROUP_HEARTBEAT -> new ConsumerGroupHeartbeatRequestData();
             case CONSUMER_GROUP_DESCRIBE -> new ConsumerGroupDescribeRequestData();
+            case LIST_CONFIG_RESOURCES -> new ListConfigResourcesRequestData();
             case DESCRIBE_TOPIC_PARTITIONS -> new DescribeTopicPartitionsRequestData();
         };
     }

@@ -19,6 +19,7 @@ import io.mortise.spi.queue.Queues;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.AccessControl;
+import io.mortise.spi.testing.MemoryDefinitions;
 import io.mortise.spi.testing.TestMetrics;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -43,6 +44,7 @@ import java.util.random.RandomGenerator;
 /** The plugin on a real socket, over topics in memory. */
 public final class FakeBroker implements Broker, ProtocolContext, AutoCloseable {
     private final FakeTopics topics = new FakeTopics();
+    private final Definitions definitions = new MemoryDefinitions();
     private final FakeSecurity security = new FakeSecurity();
     private final EventLoopGroup loops =
             new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
@@ -147,7 +149,7 @@ public final class FakeBroker implements Broker, ProtocolContext, AutoCloseable 
 
     @Override
     public Definitions definitions() {
-        throw new UnsupportedOperationException("Kafka defines nothing");
+        return definitions;
     }
 
     @Override

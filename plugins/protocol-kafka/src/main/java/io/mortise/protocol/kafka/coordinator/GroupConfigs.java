@@ -1,0 +1,228 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.coordinator;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topics.ConfigKey;
+import io.mortise.spi.plugin.Definitions;
+import io.mortise.spi.runtime.Scheduler;
+
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.coordinator.group.GroupConfig;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * The configs that are set on groups (Kafka's resource type GROUP). They are kept in the cluster's
+ * metadata, one definition {@code group-config/TENANT/GROUP} with lines of {@code key=value} for
+ * each group, whether that group exists or not. Any thread.
+ */
+public final class GroupConfigs implements AutoCloseable {
+    private static final String PREFIX = "group-config/";
+
+    /** Every node holds them in memory. */
+    private static final int MOST_GROUPS = 10_000;
+
+    private static final int LONGEST_GROUP_ID = 1_000;
+
+    /** Share groups read through the kernel's queues, which see nothing else. */
+    private static final ConfigKey ISOLATION =
+            new ConfigKey(
+                    GroupConfig.SHARE_ISOLATION_LEVEL_CONFIG,
+                    "string",
+                    "read_committed",
+                    "Only read_committed: share groups never get records of open or aborted"
+                            + " transactions.");
+
+    private final Definitions definitions;
+    private final Scheduler scheduler;
+    private final GroupSettings settings;
+    private final Map<String, String> texts = new ConcurrentHashMap<>();
+    private final Registration changes;
+
+    /** Loads nothing of Kafka's coordinator until it is asked for keys or for a change. */
+    public GroupConfigs(Definitions definitions, Scheduler scheduler, GroupSettings settings) {
+        this.definitions = definitions;
+        this.scheduler = scheduler;
+        this.settings = settings;
+        this.changes = definitions.onChange(this::changed);
+    }
+
+    private void changed(String name, @Nullable String text) {
+        if (text == null) {
+            texts.remove(name);
+        } else if (name.startsWith(PREFIX)) {
+            texts.put(name, text);
+        }
+    }
+
+    /**
+     * Tells {@code listener} each group of a tenant that has configs, before this returns, then
+     * each change; no configs are an empty map.
+     */
+    static Registration follow(
+            Definitions definitions,
+            TenantId tenant,
+            BiConsumer<String, Map<String, String>> listener) {
+        String prefix = prefix(tenant);
+        return definitions.onChange(
+                (name, text) -> {
+                    if (name.startsWith(prefix)) {
+                        listener.accept(name.substring(prefix.length()), parse(text));
+                    }
+                });
+    }
+
+    /** The groups that have configs, sorted. */
+    public List<String> groups(TenantId tenant) {
+        String prefix = prefix(tenant);
+        return texts.keySet().stream()
+                .filter(name -> name.startsWith(prefix))
+                .map(name -> name.substring(prefix.length()))
+                .sorted()
+                .toList();
+    }
+
+    /** What is set on the group itself. */
+    public Map<String, String> of(TenantId tenant, String group) {
+        return parse(texts.get(prefix(tenant) + group));
+    }
+
+    /** Every config that a group may have, with this broker's defaults. */
+    public CompletionStage<List<ConfigKey>> keys() {
+        return CompletableFuture.supplyAsync(this::loadKeys, scheduler::execute);
+    }
+
+    private List<ConfigKey> loadKeys() {
+        Map<String, ?> ofBroker = Groups.config(settings).values();
+        List<ConfigKey> keys = new ArrayList<>();
+        for (ConfigDef.ConfigKey key : GroupConfig.CONFIG_DEF.configKeys().values()) {
+            Object standard =
+                    GroupConfig.brokerSynonym(key.name)
+                            .<Object>map(ofBroker::get)
+                            .orElse(key.defaultValue);
+            keys.add(
+                    new ConfigKey(
+                            key.name,
+                            key.type.name().toLowerCase(Locale.ROOT),
+                            ConfigDef.convertToString(standard, key.type),
+                            key.documentation));
+        }
+        keys.replaceAll(key -> key.name().equals(ISOLATION.name()) ? ISOLATION : key);
+        return keys;
+    }
+
+    /**
+     * Changes the configs of a group, all or nothing.
+     *
+     * @param change from the group's own configs now to those from now on; may be asked again
+     * @return completes when the coordinator here has them, or fails with a {@link
+     *     RefusedException}
+     */
+    public CompletionStage<Void> alter(
+            TenantId tenant,
+            String group,
+            UnaryOperator<Map<String, String>> change,
+            boolean validateOnly) {
+        String name = prefix(tenant) + group;
+        String before = texts.get(name);
+        return CompletableFuture.supplyAsync(
+                        () -> checked(tenant, group, before, change), scheduler::execute)
+                .thenCompose(
+                        after ->
+                                validateOnly
+                                        ? CompletableFuture.completedFuture(true)
+                                        : definitions.replace(name, before, text(after)))
+                .thenCompose(
+                        done ->
+                                done
+                                        ? CompletableFuture.completedFuture(null)
+                                        : alter(tenant, group, change, false));
+    }
+
+    private Map<String, String> checked(
+            TenantId tenant,
+            String group,
+            @Nullable String before,
+            UnaryOperator<Map<String, String>> change) {
+        if (group.length() > LONGEST_GROUP_ID) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST,
+                    "a group with configs has an id of at most "
+                            + LONGEST_GROUP_ID
+                            + " characters");
+        }
+        Map<String, String> after = change.apply(parse(before));
+        if (before == null && !after.isEmpty() && groups(tenant).size() >= MOST_GROUPS) {
+            throw new RefusedException(
+                    Reason.QUOTA_EXCEEDED,
+                    MOST_GROUPS + " groups have configs already; delete those that are not needed");
+        }
+        try {
+            return normalised(after);
+        } catch (KafkaException e) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG, "group '" + group + "': " + e.getMessage());
+        }
+    }
+
+    /** As Kafka's rules read them: no value has a line break then. */
+    private Map<String, String> normalised(Map<String, String> configs) {
+        AbstractConfig broker = Groups.config(settings);
+        GroupConfig.validate(
+                configs, new GroupCoordinatorConfig(broker), new ShareGroupConfig(broker));
+        Map<String, Object> parsed = GroupConfig.CONFIG_DEF.parse(configs);
+        Map<String, String> normalised = new TreeMap<>();
+        configs.keySet().forEach(key -> normalised.put(key, String.valueOf(parsed.get(key))));
+        String isolation = normalised.get(ISOLATION.name());
+        if (isolation != null && !isolation.equals(ISOLATION.defaultValue())) {
+            throw new ConfigException(
+                    ISOLATION.name(), isolation, "share groups read committed records only");
+        }
+        return normalised;
+    }
+
+    private static String prefix(TenantId tenant) {
+        return PREFIX + tenant.name() + "/";
+    }
+
+    private static @Nullable String text(Map<String, String> configs) {
+        return configs.isEmpty()
+                ? null
+                : configs.entrySet().stream()
+                        .map(it -> it.getKey() + "=" + it.getValue())
+                        .collect(Collectors.joining("\n"));
+    }
+
+    private static Map<String, String> parse(@Nullable String text) {
+        Map<String, String> configs = new TreeMap<>();
+        if (text != null) {
+            text.lines().map(it -> it.split("=", 2)).forEach(it -> configs.put(it[0], it[1]));
+        }
+        return configs;
+    }
+
+    @Override
+    public void close() {
+        changes.close();
+    }
+}

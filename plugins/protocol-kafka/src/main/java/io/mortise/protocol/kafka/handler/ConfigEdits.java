@@ -1,0 +1,86 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.handler;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * What AlterConfigs or IncrementalAlterConfigs asks of one resource.
+ *
+ * @param resetsTheRest whether what is not named is reset
+ */
+record ConfigEdits(List<Edit> edits, boolean resetsTheRest) {
+    /**
+     * @param operation Kafka's code of an {@link OpType}
+     */
+    record Edit(String name, byte operation, @Nullable String value) {
+        boolean deletes() {
+            return operation == OpType.DELETE.id();
+        }
+    }
+
+    /**
+     * The new values; null resets.
+     *
+     * @param own the names of the configs that the resource has now
+     * @param lists the value in force of a config that is a list, null of any other
+     * @throws RefusedException what is asked for makes no sense
+     */
+    Map<String, @Nullable String> changes(
+            Set<String> own, Function<String, @Nullable String> lists) {
+        Map<String, @Nullable String> changes = new HashMap<>();
+        for (Edit edit : edits) {
+            if (changes.containsKey(edit.name) && !resetsTheRest) {
+                throw refused(edit.name + " is named twice");
+            }
+            changes.put(edit.name, edit.deletes() ? null : value(edit, lists));
+        }
+        if (resetsTheRest) {
+            own.forEach(name -> changes.putIfAbsent(name, null));
+        }
+        return changes;
+    }
+
+    private static String value(Edit edit, Function<String, @Nullable String> lists) {
+        String value = edit.value;
+        if (value == null) {
+            throw refused(edit.name + " without a value");
+        }
+        OpType operation = OpType.forId(edit.operation);
+        if (operation == OpType.SET) {
+            return value;
+        } else if (operation == null) {
+            throw refused("operation " + edit.operation + " is unknown");
+        }
+        String list = lists.apply(edit.name);
+        if (list == null) {
+            throw refused(edit.name + " is no list");
+        }
+        Set<String> values = new LinkedHashSet<>(split(list));
+        if (operation == OpType.APPEND) {
+            values.addAll(split(value));
+        } else {
+            values.removeAll(split(value));
+        }
+        return String.join(",", values);
+    }
+
+    private static List<String> split(String list) {
+        return list.isBlank() ? List.of() : List.of(list.trim().split("\\s*,\\s*"));
+    }
+
+    private static RefusedException refused(String why) {
+        return new RefusedException(Reason.INVALID_REQUEST, why);
+    }
+}

@@ -1,0 +1,102 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.handler;
+
+import io.mortise.protocol.kafka.session.Request;
+import io.mortise.protocol.kafka.session.RequestHandler;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
+
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
+import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
+import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only replica of a partition is its preferred leader: where that serves, no election is
+ * needed, and where it does not, nobody can be elected.
+ */
+public final class ElectLeadersHandler implements RequestHandler<ElectLeadersRequestData> {
+    private final Services services;
+
+    public ElectLeadersHandler(Services services) {
+        this.services = services;
+    }
+
+    @Override
+    public void handle(Request<ElectLeadersRequestData> request) {
+        var response = new ElectLeadersResponseData();
+        boolean allowed = Access.cluster(request.connection().identity(), Operation.ALTER);
+        byte type = request.message().electionType();
+        Errors refusal =
+                !allowed
+                        ? Errors.CLUSTER_AUTHORIZATION_FAILED
+                        : type == ElectionType.PREFERRED.value || type == ElectionType.UNCLEAN.value
+                                ? Errors.NONE
+                                : Errors.INVALID_REQUEST;
+        if (request.version() > 0) {
+            response.setErrorCode(refusal.code());
+        }
+        if (request.message().topicPartitions() != null) {
+            electNamed(request, refusal, response);
+        } else if (refusal == Errors.NONE) {
+            electAll(request, response);
+        }
+        request.respond(response);
+    }
+
+    private void electNamed(
+            Request<ElectLeadersRequestData> request,
+            Errors refusal,
+            ElectLeadersResponseData response) {
+        for (TopicPartitions asked : request.message().topicPartitions()) {
+            Topic topic = services.find(request.connection(), asked.topic());
+            var results = new ReplicaElectionResult().setTopic(asked.topic());
+            response.replicaElectionResults().add(results);
+            for (int index : asked.partitions()) {
+                Errors outcome =
+                        refusal == Errors.NONE ? outcome(request.message(), topic, index) : refusal;
+                results.partitionResult().add(result(index, outcome));
+            }
+        }
+    }
+
+    /** Leaves out the partitions that need no election, as Kafka does. */
+    private void electAll(
+            Request<ElectLeadersRequestData> request, ElectLeadersResponseData response) {
+        for (Topic topic : services.topics().all(Services.tenant(request.connection()))) {
+            var results = new ReplicaElectionResult().setTopic(topic.name());
+            for (int index = 0; index < topic.partitionCount(); index++) {
+                Errors outcome = outcome(request.message(), topic, index);
+                if (outcome != Errors.ELECTION_NOT_NEEDED) {
+                    results.partitionResult().add(result(index, outcome));
+                }
+            }
+            if (Services.visible(topic) && !results.partitionResult().isEmpty()) {
+                response.replicaElectionResults().add(results);
+            }
+        }
+    }
+
+    private static Errors outcome(ElectLeadersRequestData asked, @Nullable Topic topic, int index) {
+        return switch (PartitionLookup.of(topic, index).error()) {
+            case NONE -> Errors.ELECTION_NOT_NEEDED;
+            case UNKNOWN_TOPIC_OR_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            default ->
+                    asked.electionType() == ElectionType.PREFERRED.value
+                            ? Errors.PREFERRED_LEADER_NOT_AVAILABLE
+                            : Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE;
+        };
+    }
+
+    private static PartitionResult result(int index, Errors outcome) {
+        return new PartitionResult()
+                .setPartitionId(index)
+                .setErrorCode(outcome.code())
+                .setErrorMessage(outcome.message());
+    }
+}

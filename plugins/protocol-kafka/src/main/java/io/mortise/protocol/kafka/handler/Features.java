@@ -1,0 +1,60 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.handler;
+
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
+import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
+
+/** Kafka's feature flags (KIP-584). Their levels are fixed by the release of this plugin. */
+enum Features {
+    /** 4.3-IV0. No KRaft log stands behind it: tools read the release of Kafka off it. */
+    METADATA("metadata.version", 30, 30),
+
+    /** Consumer groups of KIP-848. */
+    GROUP("group.version", 0, 1);
+
+    /** From this version of ApiVersions on a supported feature may have 0 as its lowest level. */
+    private static final short WITH_LEVEL_0 = 4;
+
+    private final String key;
+    private final short lowest;
+    private final short level;
+
+    Features(String key, int lowest, int level) {
+        this.key = key;
+        this.lowest = (short) lowest;
+        this.level = (short) level;
+    }
+
+    /** The level in force; 0, which means off, for a feature that is not known here. */
+    static short level(String key) {
+        for (Features feature : values()) {
+            if (feature.key.equals(key)) {
+                return feature.level;
+            }
+        }
+        return 0;
+    }
+
+    /** Adds all of them to an answer of that version. */
+    static ApiVersionsResponseData addTo(ApiVersionsResponseData response, short version) {
+        for (Features feature : values()) {
+            if (feature.lowest > 0 || version >= WITH_LEVEL_0) {
+                response.supportedFeatures()
+                        .add(
+                                new SupportedFeatureKey()
+                                        .setName(feature.key)
+                                        .setMinVersion(feature.lowest)
+                                        .setMaxVersion(feature.level));
+            }
+            response.finalizedFeatures()
+                    .add(
+                            new FinalizedFeatureKey()
+                                    .setName(feature.key)
+                                    .setMinVersionLevel(feature.level)
+                                    .setMaxVersionLevel(feature.level));
+        }
+        return response.setFinalizedFeaturesEpoch(0);
+    }
+}

@@ -1,0 +1,56 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.handler;
+
+import io.mortise.protocol.kafka.session.Request;
+import io.mortise.protocol.kafka.session.RequestHandler;
+import io.mortise.spi.security.Operation;
+
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData.UpdatableFeatureResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asking for the levels that the {@link Features} have succeeds; a request for any other is refused
+ * as a whole.
+ */
+public final class UpdateFeaturesHandler implements RequestHandler<UpdateFeaturesRequestData> {
+    @Override
+    public void handle(Request<UpdateFeaturesRequestData> request) {
+        var response = new UpdateFeaturesResponseData().setErrorMessage(null);
+        String fault = fault(request.message());
+        if (!Access.cluster(request.connection().identity(), Operation.ALTER)) {
+            Errors denied = Errors.CLUSTER_AUTHORIZATION_FAILED;
+            response.setErrorCode(denied.code()).setErrorMessage(denied.message());
+        } else if (fault != null) {
+            response.setErrorCode(Errors.INVALID_UPDATE_VERSION.code()).setErrorMessage(fault);
+        } else {
+            for (FeatureUpdateKey update : request.message().featureUpdates()) {
+                response.results()
+                        .add(
+                                new UpdatableFeatureResult()
+                                        .setFeature(update.feature())
+                                        .setErrorMessage(null));
+            }
+        }
+        request.respond(response);
+    }
+
+    private static @Nullable String fault(UpdateFeaturesRequestData asked) {
+        for (FeatureUpdateKey update : asked.featureUpdates()) {
+            short level = Features.level(update.feature());
+            if (update.maxVersionLevel() != level) {
+                return "Mortise's features are fixed by its release: "
+                        + update.feature()
+                        + " has level "
+                        + level
+                        + " and cannot have "
+                        + update.maxVersionLevel();
+            }
+        }
+        return null;
+    }
+}

@@ -4,8 +4,8 @@
 package io.mortise.protocol.kafka.testing;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -19,18 +19,14 @@ final class Descriptor {
     private Descriptor() {}
 
     static Map<String, String> defaults() throws IOException {
-        try (InputStream in =
-                Descriptor.class.getResourceAsStream("/META-INF/mortise/plugin.json")) {
-            if (in == null) {
-                throw new IOException("no descriptor");
-            }
-            Map<String, String> defaults = new HashMap<>();
-            Matcher settings =
-                    SETTING.matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-            while (settings.find()) {
-                defaults.put(settings.group(1), settings.group(2).replace("\"", ""));
-            }
-            return defaults;
+        Map<String, String> defaults = new HashMap<>();
+        Matcher settings =
+                SETTING.matcher(
+                        Files.readString(
+                                Path.of("src/main/resources/META-INF/mortise/plugin.json")));
+        while (settings.find()) {
+            defaults.put(settings.group(1), settings.group(2).replace("\"", ""));
         }
+        return defaults;
     }
 }

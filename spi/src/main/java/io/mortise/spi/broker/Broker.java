@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.broker;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Security;
@@ -22,6 +24,15 @@ public interface Broker {
 
     /** Publishing and reading without a session. */
     Messages messages();
+
+    /**
+     * Messages that wait until they are due or decided on. Always the same.
+     *
+     * @throws io.mortise.spi.RefusedException UNSUPPORTED: this broker holds none
+     */
+    default HeldMessages heldMessages() {
+        throw new RefusedException(Reason.UNSUPPORTED, "this broker holds no messages back");
+    }
 
     Security security();
 

@@ -132,6 +132,11 @@ public final class BatchBuilder {
 
     /** The same for a batch in the name of a producer, without a sequence number. */
     public int finish(long producerId, short producerEpoch) {
+        return finish(producerId, producerEpoch, -1);
+    }
+
+    /** The same with the sequence number of its first record. */
+    public int finish(long producerId, short producerEpoch, int sequence) {
         int size = sizeBytes();
         out.setInt(start + BatchFormat.LENGTH, size - BatchFormat.LENGTH_OVERHEAD);
         out.setInt(start + BatchFormat.LEADER_EPOCH, -1);
@@ -142,7 +147,7 @@ public final class BatchBuilder {
         out.setLong(start + BatchFormat.MAX_TIMESTAMP, maxTimestamp);
         out.setLong(start + BatchFormat.PRODUCER_ID, producerId);
         out.setShort(start + BatchFormat.PRODUCER_EPOCH, producerEpoch);
-        out.setInt(start + BatchFormat.BASE_SEQUENCE, -1);
+        out.setInt(start + BatchFormat.BASE_SEQUENCE, sequence);
         out.setInt(start + BatchFormat.RECORD_COUNT, count);
         out.setInt(start + BatchFormat.CRC, BatchFormat.computeCrc(out, start, size));
         out = Unpooled.EMPTY_BUFFER;

@@ -1,0 +1,369 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.held;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.SerialExecutor;
+import io.mortise.kernel.held.HeldOpening.Opened;
+import io.mortise.kernel.held.HeldRecords.Stored;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.HeldMessage;
+import io.mortise.spi.broker.HeldMessages;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.plugin.Metrics;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The broker's held messages: checks calls and carries them to one lane, where they wait while the
+ * log is being read. The log is made when the first message is held. Any thread; nothing blocks.
+ */
+public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
+    /** Each takes some 150 bytes of the heap. */
+    static final int MOST_MESSAGES = 1_000_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerHeldMessages.class);
+    private static final long MOST_BYTES_AT_ONCE = 16 << 20;
+    private static final long MOST_UNWRITTEN_BYTES = 64 << 20;
+    private static final int BYTES_AROUND_A_MESSAGE = 96;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final DeliveryServices services;
+    private final Supplier<CompletionStage<Long>> producerIds;
+    private final Executor lane;
+    private final Registration deletions;
+    private final AtomicLong unwrittenBytes = new AtomicLong();
+
+    /** On the lane, as all below. */
+    private final ArrayDeque<Call<?>> waiting = new ArrayDeque<>();
+
+    /** Also read for the metric. */
+    private volatile @Nullable Holding holding;
+
+    private boolean opening;
+    private boolean warned;
+
+    /** Why no call is served any more. */
+    private @Nullable Refusal over;
+
+    private record Call<T>(
+            Function<Holding, CompletionStage<T>> work, CompletableFuture<T> answer) {
+        void run(Holding on) {
+            completedFuture(on)
+                    .thenCompose(work)
+                    .whenComplete(
+                            (value, failed) -> {
+                                if (failed == null) {
+                                    answer.complete(value);
+                                } else {
+                                    answer.completeExceptionally(cause(failed));
+                                }
+                            });
+        }
+    }
+
+    /**
+     * Goes on with what an earlier run has left.
+     *
+     * @param producerIds one that nobody else has, at each call
+     */
+    public BrokerHeldMessages(
+            DeliveryServices services,
+            Supplier<CompletionStage<Long>> producerIds,
+            Metrics metrics) {
+        this.services = services;
+        this.producerIds = producerIds;
+        this.lane = new SerialExecutor(services.scheduler()::execute);
+        this.deletions = services.topics().onChange(lane, new Deletions());
+        metrics.gauge(
+                "mortise_held_messages",
+                "Messages that wait until they are due or committed",
+                () -> holding instanceof Holding now ? now.size() : 0);
+        if (any()) {
+            lane.execute(this::open);
+        }
+    }
+
+    private boolean any() {
+        return services.topics().find(TenantId.DEFAULT, HeldOpening.TOPIC) != null;
+    }
+
+    @Override
+    public CompletionStage<Long> hold(
+            String owner,
+            Topic topic,
+            int partition,
+            List<HeldMessage> messages,
+            @Nullable Once once) {
+        long bytes = messages.stream().mapToLong(BrokerHeldMessages::bytes).sum();
+        Refusal refusal = refusal(topic, partition, messages, bytes);
+        if (refusal != null) {
+            return CompletableFuture.failedFuture(refusal.asException());
+        }
+        var to = new PartitionKey(topic.id(), partition);
+        long now = services.clock().wallMillis();
+        List<Stored> stored = messages.stream().map(it -> new Stored(owner, to, now, it)).toList();
+        unwrittenBytes.addAndGet(bytes);
+        CompletableFuture<Long> answer = call(holding -> hold(holding, stored, once));
+        answer.whenComplete((_, _) -> unwrittenBytes.addAndGet(-bytes));
+        return answer;
+    }
+
+    private static CompletionStage<Long> hold(
+            Holding holding, List<Stored> messages, @Nullable Once once) {
+        if (once != null && holding.knows(once)) {
+            return holding.durable().thenApply(_ -> -1L);
+        }
+        if (holding.size() + messages.size() > MOST_MESSAGES) {
+            throw new RefusedException(
+                    Reason.QUOTA_EXCEEDED,
+                    "at most " + MOST_MESSAGES + " messages wait until they are due or committed");
+        }
+        return holding.hold(messages, once);
+    }
+
+    private static long bytes(HeldMessage message) {
+        long bytes = HeldRecords.length(message.key()) + HeldRecords.length(message.value());
+        for (HeldMessage.Property header : message.headers()) {
+            bytes += 8 + header.name().length() + HeldRecords.length(header.value());
+        }
+        return bytes + BYTES_AROUND_A_MESSAGE;
+    }
+
+    private @Nullable Refusal refusal(
+            Topic topic, int partition, List<HeldMessage> messages, long bytes) {
+        if (partition < 0 || partition >= topic.partitionCount()) {
+            return new Refusal(
+                    Reason.INVALID_REQUEST, topic.name() + " has no partition " + partition);
+        }
+        long most = Long.parseLong(topic.config("max.message.bytes"));
+        for (HeldMessage message : messages) {
+            int size = HeldRecords.length(message.value());
+            if (size > most) {
+                return new Refusal(
+                        Reason.TOO_LARGE,
+                        "a delayed message of " + size + " bytes; max.message.bytes is " + most);
+            }
+            if (message.dueMillis() != HeldMessage.UNDECIDED && tooLate(message.dueMillis())) {
+                return tooLate();
+            }
+        }
+        if (bytes > MOST_BYTES_AT_ONCE) {
+            return new Refusal(
+                    Reason.TOO_LARGE,
+                    bytes + " bytes of delayed messages at once; at most " + MOST_BYTES_AT_ONCE);
+        }
+        return unwrittenBytes.get() > MOST_UNWRITTEN_BYTES
+                ? new Refusal(Reason.BUSY, "too many delayed messages wait to be written")
+                : null;
+    }
+
+    private boolean tooLate(long dueMillis) {
+        return dueMillis > services.clock().wallMillis() + MOST_DELAY_MILLIS;
+    }
+
+    private static Refusal tooLate() {
+        return new Refusal(Reason.INVALID_REQUEST, "a message is due within 366 days at most");
+    }
+
+    @Override
+    public CompletionStage<Boolean> release(String owner, long id, long dueMillis) {
+        if (tooLate(dueMillis)) {
+            return CompletableFuture.failedFuture(tooLate().asException());
+        }
+        return ifAny(
+                false,
+                holding -> {
+                    Entry entry = holding.find(owner, id);
+                    boolean open = entry != null && entry.undecided();
+                    if (open) {
+                        holding.decide(entry, dueMillis);
+                    }
+                    return holding.durable().thenApply(_ -> open);
+                });
+    }
+
+    @Override
+    public CompletionStage<Boolean> cancel(String owner, long id) {
+        return ifAny(
+                false,
+                holding -> {
+                    Entry entry = holding.find(owner, id);
+                    boolean inTime = entry != null && !entry.leaving;
+                    if (inTime) {
+                        holding.drop(entry);
+                    }
+                    return holding.durable().thenApply(_ -> inTime);
+                });
+    }
+
+    @Override
+    public CompletionStage<@Nullable Held> read(String owner, long id) {
+        return ifAny(
+                null,
+                holding -> {
+                    Entry entry = holding.find(owner, id);
+                    return entry == null
+                            ? completedFuture(null)
+                            : holding.durable()
+                                    .thenCompose(_ -> holding.read(List.of(id)))
+                                    .thenApply(found -> held(entry, found.get(id)));
+                });
+    }
+
+    private @Nullable Held held(Entry entry, @Nullable Stored stored) {
+        Topic topic = services.topics().find(entry.partition.topic());
+        if (topic == null || stored == null) {
+            return null;
+        }
+        HeldMessage it = stored.message();
+        var now =
+                new HeldMessage(
+                        it.key(), it.value(), it.headers(), it.brokerBuilt(), entry.dueMillis);
+        return new Held(entry.id, topic, entry.partition.index(), stored.heldMillis(), now);
+    }
+
+    @Override
+    public CompletionStage<List<Long>> undecided(String owner) {
+        return ifAny(
+                List.of(),
+                holding -> {
+                    List<Long> ids = holding.undecided(owner);
+                    return holding.durable().thenApply(_ -> ids);
+                });
+    }
+
+    /** A question makes no log. */
+    private <T extends @Nullable Object> CompletionStage<T> ifAny(
+            T otherwise, Function<Holding, CompletionStage<T>> work) {
+        return any() ? call(work) : completedFuture(otherwise);
+    }
+
+    private <T> CompletableFuture<T> call(Function<Holding, CompletionStage<T>> work) {
+        var call = new Call<>(work, new CompletableFuture<>());
+        lane.execute(
+                () -> {
+                    if (holding instanceof Holding now) {
+                        call.run(now);
+                    } else if (over != null) {
+                        call.answer.completeExceptionally(over.asException());
+                    } else {
+                        waiting.add(call);
+                        open();
+                    }
+                });
+        return call.answer;
+    }
+
+    private void open() {
+        if (!opening && holding == null && over == null) {
+            opening = true;
+            HeldOpening.open(services).whenCompleteAsync(this::opened, lane);
+        }
+    }
+
+    private void opened(@Nullable Opened read, @Nullable Throwable failed) {
+        opening = false;
+        if (over != null) {
+            return;
+        }
+        if (read == null) {
+            notOpened(cause(failed));
+            return;
+        }
+        warned = false;
+        var log = new HeldLog(read.partition(), read.epoch(), lane, _ -> readAgain());
+        var now = new Holding(services, producerIds, lane, read.partition(), log, read.state());
+        holding = now;
+        now.start();
+        while (!waiting.isEmpty() && holding != null) {
+            waiting.remove().run(now);
+        }
+    }
+
+    private void notOpened(Throwable cause) {
+        if (!warned) {
+            warned = true;
+            LOG.warn("Delayed messages wait: {}", cause.getMessage());
+        }
+        if (cause instanceof RefusedException it && it.refusal().reason() == Reason.UNSUPPORTED) {
+            over = it.refusal();
+        }
+        failWaiting(cause);
+        if (any()) {
+            readAgain();
+        }
+    }
+
+    private void failWaiting(Throwable cause) {
+        while (!waiting.isEmpty()) {
+            waiting.remove().answer.completeExceptionally(cause);
+        }
+    }
+
+    /** Only the log knows what became of its last records. */
+    private void readAgain() {
+        stopHolding();
+        if (over == null) {
+            services.scheduler().schedule(() -> lane.execute(this::open), PAUSE_NANOS);
+        }
+    }
+
+    private void stopHolding() {
+        if (holding instanceof Holding now) {
+            now.close();
+        }
+        holding = null;
+    }
+
+    private static Throwable cause(Throwable failed) {
+        return failed instanceof CompletionException && failed.getCause() != null
+                ? failed.getCause()
+                : failed;
+    }
+
+    /** Nothing more is held or appended; what is under way is found again at the next start. */
+    @Override
+    public void close() {
+        deletions.close();
+        lane.execute(
+                () -> {
+                    over = new Refusal(Reason.SHUTTING_DOWN, "the broker is stopping");
+                    stopHolding();
+                    failWaiting(over.asException());
+                });
+    }
+
+    private final class Deletions implements Topics.TopicListener {
+        @Override
+        public void changed(Topic topic) {
+            // partitions are only added
+        }
+
+        @Override
+        public void deleted(Topic topic) {
+            if (holding instanceof Holding now) {
+                now.dropOfDeletedTopics();
+            }
+        }
+    }
+}

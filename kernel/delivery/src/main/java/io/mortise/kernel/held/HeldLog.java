@@ -1,0 +1,148 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.held;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.record.BatchBuilder;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.AckLevel;
+import io.mortise.spi.broker.Partition;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the log of held messages under one leader epoch. Nobody else does, so a record's offset is
+ * known when it is added. After a failure nothing more is written. Used on one lane.
+ */
+final class HeldLog {
+    /** Whoever reads one message reads its whole batch. */
+    private static final int FULL_BYTES = 32 * 1024;
+
+    private final Partition partition;
+    private final int epoch;
+    private final Executor lane;
+    private final Consumer<Refusal> onFailure;
+    private final BatchBuilder builder = new BatchBuilder();
+
+    /** Finished, and without a place yet. */
+    private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
+
+    private @Nullable Batch open;
+    private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    private @Nullable Refusal failure;
+    private long nextOffset;
+    private boolean full;
+
+    private record Batch(ByteBuf bytes, CompletableFuture<Void> durable) {}
+
+    /**
+     * @param onFailure told once, on the lane
+     */
+    HeldLog(Partition partition, int epoch, Executor lane, Consumer<Refusal> onFailure) {
+        this.partition = partition;
+        this.epoch = epoch;
+        this.lane = lane;
+        this.onFailure = onFailure;
+        this.nextOffset = partition.logEndOffset();
+    }
+
+    /** The offset of the next record. */
+    long nextOffset() {
+        return nextOffset;
+    }
+
+    /**
+     * Adds a record.
+     *
+     * @param value null takes the key away
+     */
+    void add(long nowMillis, String key, @Nullable ByteBuf value) {
+        if (open == null) {
+            open = new Batch(Unpooled.buffer(1024), new CompletableFuture<>());
+            last = open.durable;
+            builder.begin(open.bytes);
+            lane.execute(this::flush);
+        }
+        byte[] name = key.getBytes(UTF_8);
+        builder.append(nowMillis, name, 0, name.length, value, Unpooled.EMPTY_BUFFER, 0);
+        nextOffset++;
+    }
+
+    /**
+     * Ends a group of records, which a crash leaves whole or not at all.
+     *
+     * @return completes on the lane when all that was added so far is durable
+     */
+    CompletableFuture<Void> commit() {
+        if (open != null && builder.sizeBytes() >= FULL_BYTES) {
+            flush();
+        }
+        return last;
+    }
+
+    private void flush() {
+        if (open != null) {
+            builder.finish();
+            waiting.add(open);
+            open = null;
+            submit();
+        }
+    }
+
+    private void submit() {
+        while (!waiting.isEmpty() && (!full || failure != null)) {
+            Batch batch = waiting.element();
+            Refusal refusal = failure != null ? failure : append(batch);
+            if (refusal != null && refusal.reason() == Reason.BUSY) {
+                full = true;
+                partition.onCapacity(lane, this::goOn);
+                return;
+            }
+            waiting.remove();
+            if (refusal != null) {
+                completed(batch.durable, refusal);
+            }
+        }
+    }
+
+    private @Nullable Refusal append(Batch batch) {
+        CompletableFuture<Void> durable = batch.durable;
+        return partition
+                .append(
+                        batch.bytes,
+                        epoch,
+                        Partition.Origin.BROKER,
+                        AckLevel.DURABLE,
+                        lane,
+                        refusal -> completed(durable, refusal))
+                .refusal();
+    }
+
+    private void goOn() {
+        full = false;
+        submit();
+    }
+
+    private void completed(CompletableFuture<Void> durable, @Nullable Refusal refusal) {
+        if (refusal != null && failure == null) {
+            failure =
+                    new Refusal(
+                            Reason.STORAGE_UNAVAILABLE,
+                            "held messages cannot be written: " + refusal.message());
+            onFailure.accept(refusal);
+            lane.execute(this::submit);
+        }
+        if (failure == null) {
+            durable.complete(null);
+        } else {
+            durable.completeExceptionally(failure.asException());
+        }
+    }
+}

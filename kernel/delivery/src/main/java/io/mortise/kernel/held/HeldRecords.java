@@ -1,0 +1,172 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.held;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.HeldMessage;
+import io.mortise.spi.broker.HeldMessage.Property;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The records of the log of held messages, as docs/internals/file-formats.md has them. Pure. */
+final class HeldRecords {
+    /** What keys begin with. */
+    static final char MESSAGE = 'm';
+
+    static final char DECISION = 'd';
+    static final char APPEND = 'a';
+    static final char SOURCE = 's';
+
+    private static final byte VERSION = 1;
+
+    private HeldRecords() {}
+
+    /** A message, and where it is to go. */
+    record Stored(String owner, PartitionKey partition, long heldMillis, HeldMessage message) {}
+
+    /** The batch that is being appended to a partition, as its producer state will know it. */
+    record Append(PartitionKey partition, long producerId, int sequence, List<Long> ids) {}
+
+    /** The last numbers of a source, the latest last. */
+    record Source(long usedMillis, List<Long> numbers) {}
+
+    static String key(char kind, long id) {
+        return kind + Long.toString(id);
+    }
+
+    static long id(String key) {
+        return Long.parseLong(key.substring(1));
+    }
+
+    static String appendKey(PartitionKey partition) {
+        return APPEND + partition.topic().toString() + '/' + partition.index();
+    }
+
+    static ByteBuf encode(Stored stored) {
+        HeldMessage message = stored.message();
+        ByteBuf out = begin(128 + length(message.value()));
+        write(out, stored.owner().getBytes(UTF_8));
+        write(out, stored.partition());
+        out.writeLong(stored.heldMillis()).writeLong(message.dueMillis());
+        out.writeBoolean(message.brokerBuilt());
+        write(out, message.key());
+        out.writeInt(message.headers().size());
+        for (Property header : message.headers()) {
+            write(out, header.name().getBytes(UTF_8));
+            write(out, header.value());
+        }
+        write(out, message.value());
+        return out;
+    }
+
+    static Stored stored(ByteBuf in) {
+        version(in);
+        String owner = text(in);
+        PartitionKey partition = partition(in);
+        long held = in.readLong();
+        long due = in.readLong();
+        boolean brokerBuilt = in.readBoolean();
+        byte[] key = bytes(in);
+        List<Property> headers = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            headers.add(new Property(text(in), bytes(in)));
+        }
+        return new Stored(
+                owner, partition, held, new HeldMessage(key, bytes(in), headers, brokerBuilt, due));
+    }
+
+    static ByteBuf encodeDecision(long dueMillis) {
+        return begin(Long.BYTES).writeLong(dueMillis);
+    }
+
+    static long decision(ByteBuf in) {
+        return version(in).readLong();
+    }
+
+    static ByteBuf encode(Append append) {
+        ByteBuf out = begin(64);
+        write(out, append.partition());
+        out.writeLong(append.producerId()).writeInt(append.sequence());
+        append.ids().forEach(out::writeLong);
+        return out;
+    }
+
+    static Append append(ByteBuf in) {
+        return new Append(partition(version(in)), in.readLong(), in.readInt(), numbers(in));
+    }
+
+    static ByteBuf encode(Source source) {
+        ByteBuf out = begin(72).writeLong(source.usedMillis());
+        source.numbers().forEach(out::writeLong);
+        return out;
+    }
+
+    static Source source(ByteBuf in) {
+        return new Source(version(in).readLong(), numbers(in));
+    }
+
+    static int length(byte @Nullable [] bytes) {
+        return bytes == null ? 0 : bytes.length;
+    }
+
+    private static ByteBuf begin(int expectedBytes) {
+        return Unpooled.buffer(1 + expectedBytes).writeByte(VERSION);
+    }
+
+    private static ByteBuf version(ByteBuf in) {
+        byte version = in.readByte();
+        if (version != VERSION) {
+            throw new IllegalArgumentException(
+                    "a record has version " + version + ", which a later release wrote");
+        }
+        return in;
+    }
+
+    private static void write(ByteBuf out, PartitionKey partition) {
+        UUID topic = partition.topic().uuid();
+        out.writeLong(topic.getMostSignificantBits()).writeLong(topic.getLeastSignificantBits());
+        out.writeInt(partition.index());
+    }
+
+    private static PartitionKey partition(ByteBuf in) {
+        return new PartitionKey(new TopicId(new UUID(in.readLong(), in.readLong())), in.readInt());
+    }
+
+    private static void write(ByteBuf out, byte @Nullable [] bytes) {
+        if (bytes == null) {
+            out.writeInt(-1);
+        } else {
+            out.writeInt(bytes.length).writeBytes(bytes);
+        }
+    }
+
+    private static byte @Nullable [] bytes(ByteBuf in) {
+        int length = in.readInt();
+        if (length < 0) {
+            return null;
+        }
+        byte[] bytes = new byte[length];
+        in.readBytes(bytes);
+        return bytes;
+    }
+
+    private static String text(ByteBuf in) {
+        return new String(Objects.requireNonNull(bytes(in)), UTF_8);
+    }
+
+    private static List<Long> numbers(ByteBuf in) {
+        List<Long> numbers = new ArrayList<>();
+        while (in.isReadable()) {
+            numbers.add(in.readLong());
+        }
+        return numbers;
+    }
+}

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.broker;
 
-import io.mortise.spi.Reason;
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.LogId;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.security.Security;
 
 import org.jspecify.annotations.Nullable;

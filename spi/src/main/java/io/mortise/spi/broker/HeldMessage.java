@@ -3,8 +3,10 @@
 package io.mortise.spi.broker;
 
 import io.mortise.spi.record.Header;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /**
  * A record that is to be {@linkplain HeldMessages held}. Its arrays are not copied: their maker

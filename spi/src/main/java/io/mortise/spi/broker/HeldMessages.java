@@ -2,10 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.broker;
 
-import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Keeps messages aside until they are due, or until their owner has decided. A held message is on
@@ -22,6 +23,9 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface HeldMessages {
     /** How far ahead a due time may be: 366 days. */
     long MOST_DELAY_MILLIS = 366 * 24 * 60 * 60 * 1000L;
+
+    /** The topic config that delays what clients publish without a time of its own. */
+    String DELAY_CONFIG = "delivery.delay.ms";
 
     /** Holds one message: see {@link #hold(String, Topic, int, List, Once)}. */
     default CompletionStage<Long> hold(

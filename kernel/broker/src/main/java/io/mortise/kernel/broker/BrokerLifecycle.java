@@ -29,6 +29,7 @@ import io.mortise.kernel.delivery.MessageBrowser;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectoryIdentity;
+import io.mortise.kernel.held.BrokerHeldMessages;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataLog;
@@ -418,8 +419,16 @@ final class BrokerLifecycle implements AutoCloseable {
                 opened(
                         new Postings(served, scheduler, files.below("postings"), metrics.kernel()),
                         Postings::close);
-        var services = new DeliveryServices(served, opened(security), clock, scheduler, postings);
-        ConnectorRuntime connectors = openConnectors(services);
+        var logged = new DeliveryServices(served, opened(security), clock, scheduler, postings);
+        Positions positions = openPositions(logged);
+        var transactions =
+                new Transactions(positions, metadata::allocateProducerIds, TRANSACTION_NANOS);
+        var held =
+                opened(
+                        new BrokerHeldMessages(logged, transactions::producerId, metrics.kernel()),
+                        BrokerHeldMessages::close);
+        DeliveryServices services = logged.with(held);
+        ConnectorRuntime connectors = openConnectors(positions, transactions);
         var queues = opened(new QueueRegistry(services, metrics.kernel()), QueueRegistry::close);
         SessionRegistry sessions = openSessions(services, queues);
         NodeBroker node =
@@ -430,6 +439,7 @@ final class BrokerLifecycle implements AutoCloseable {
                         served,
                         sessions,
                         sessions.messages(),
+                        held,
                         opened(security),
                         listeners,
                         new LogDirectories(logs.logs(), disks),
@@ -479,7 +489,7 @@ final class BrokerLifecycle implements AutoCloseable {
                 .sys(sessions.sys(), options.config().monitoring(), version());
     }
 
-    private ConnectorRuntime openConnectors(DeliveryServices services) {
+    private Positions openPositions(DeliveryServices services) {
         var positions = new Positions(services, new StateCounters(metrics.kernel()));
         positions
                 .start()
@@ -489,18 +499,15 @@ final class BrokerLifecycle implements AutoCloseable {
                                 LOG.error("Positions of connectors cannot be read", failed);
                             }
                         });
+        return positions;
+    }
+
+    private ConnectorRuntime openConnectors(Positions positions, Transactions transactions) {
         return opened(
                 new ConnectorRuntime(
                         metadata,
                         new ConnectorServices(
-                                services.topics(),
-                                scheduler,
-                                positions,
-                                new Transactions(
-                                        positions,
-                                        metadata::allocateProducerIds,
-                                        TRANSACTION_NANOS),
-                                metrics),
+                                opened(topics), scheduler, positions, transactions, metrics),
                         options.secrets(),
                         plugins::absence),
                 ConnectorRuntime::close);

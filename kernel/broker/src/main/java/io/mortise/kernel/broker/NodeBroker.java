@@ -5,6 +5,7 @@ package io.mortise.kernel.broker;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.spi.broker.Broker;
+import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.MetadataQuorum;
 import io.mortise.spi.broker.Sessions;
@@ -24,6 +25,7 @@ final class NodeBroker implements Broker {
     private final Topics topics;
     private final Sessions sessions;
     private final Messages messages;
+    private final HeldMessages held;
     private final Security security;
     private final Listeners listeners;
     private final LogDirectories directories;
@@ -39,6 +41,7 @@ final class NodeBroker implements Broker {
             Topics topics,
             Sessions sessions,
             Messages messages,
+            HeldMessages held,
             Security security,
             Listeners listeners,
             LogDirectories directories,
@@ -50,6 +53,7 @@ final class NodeBroker implements Broker {
         this.topics = topics;
         this.sessions = sessions;
         this.messages = messages;
+        this.held = held;
         this.security = security;
         this.listeners = listeners;
         this.directories = directories;
@@ -71,6 +75,11 @@ final class NodeBroker implements Broker {
     @Override
     public Messages messages() {
         return messages;
+    }
+
+    @Override
+    public HeldMessages heldMessages() {
+        return held;
     }
 
     @Override

@@ -4,6 +4,7 @@
 package io.mortise.kernel.delivery;
 
 import io.mortise.kernel.postings.Postings;
+import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
@@ -11,11 +12,15 @@ import io.mortise.spi.security.Security;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * What delivery borrows from the broker.
  *
  * @param buffers where batches on their way into a log are built
  * @param postings lets readers that are behind pass over what they do not want
+ * @param held where delayed messages wait; null: they are appended at once, and queues alone hold
+ *     them back
  */
 public record DeliveryServices(
         Topics topics,
@@ -23,10 +28,27 @@ public record DeliveryServices(
         Clock clock,
         Scheduler scheduler,
         ByteBufAllocator buffers,
-        Postings postings) {
+        Postings postings,
+        @Nullable HeldMessages held) {
+    /** Without a place for delayed messages. */
+    public DeliveryServices(
+            Topics topics,
+            Security security,
+            Clock clock,
+            Scheduler scheduler,
+            ByteBufAllocator buffers,
+            Postings postings) {
+        this(topics, security, clock, scheduler, buffers, postings, null);
+    }
+
     /** With Netty's pooled buffers. */
     public DeliveryServices(
             Topics topics, Security security, Clock clock, Scheduler scheduler, Postings postings) {
         this(topics, security, clock, scheduler, PooledByteBufAllocator.DEFAULT, postings);
+    }
+
+    /** The same with a place for delayed messages. */
+    public DeliveryServices with(HeldMessages delayed) {
+        return new DeliveryServices(topics, security, clock, scheduler, buffers, postings, delayed);
     }
 }

@@ -31,6 +31,7 @@ public final class MessageHeaders {
 
     private final ByteBuf bytes = Unpooled.buffer(64);
     private int count;
+    private long dueMillis;
 
     /**
      * Encodes the headers of {@code message}.
@@ -41,6 +42,7 @@ public final class MessageHeaders {
     public void encode(Message message, byte @Nullable [] origin, byte @Nullable [] exactlyOnce) {
         bytes.clear();
         count = 0;
+        dueMillis = 0;
         if (message.qos() != 1) {
             add(QOS, QOS_VALUES[message.qos()]);
         }
@@ -58,7 +60,11 @@ public final class MessageHeaders {
         }
         List<Header> own = message.headers();
         for (int i = 0; i < own.size(); i++) {
-            HeaderEncoder.write(bytes, own.get(i).name(), own.get(i).value());
+            Header header = own.get(i);
+            HeaderEncoder.write(bytes, header.name(), header.value());
+            if (header.name().equals(HeaderNames.DUE) && header.value().length == Long.BYTES) {
+                dueMillis = bytes.getLong(bytes.writerIndex() - Long.BYTES);
+            }
         }
         count += own.size();
     }
@@ -78,6 +84,11 @@ public final class MessageHeaders {
     /** The encoded headers; borrowed until the next {@link #encode}. */
     public ByteBuf bytes() {
         return bytes;
+    }
+
+    /** When the message says it is due, since 1970; 0 if it does not. */
+    long dueMillis() {
+        return dueMillis;
     }
 
     /** How many there are. */

@@ -7,6 +7,7 @@ import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AckLevel;
+import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Placement;
 import io.mortise.spi.broker.PublishCallback;
@@ -42,6 +43,7 @@ public final class PartitionWriter {
     private @Nullable PendingBatch open;
     private int expectedBytes = FIRST_BYTES;
     private boolean dirty;
+    private long delayMillis;
 
     /** Writes to partition {@code index} of {@code topic}. */
     public PartitionWriter(LoopTurn turn, Topic topic, int index) {
@@ -49,6 +51,25 @@ public final class PartitionWriter {
         this.topic = topic;
         this.index = index;
         this.fullBytes = Math.min(FULL_BYTES, maxBatchBytes(topic));
+        topicChanged();
+    }
+
+    /** Looks at the topic's configs again. */
+    void topicChanged() {
+        try {
+            delayMillis = Long.parseLong(topic.config(HeldMessages.DELAY_CONFIG));
+        } catch (IllegalArgumentException e) {
+            delayMillis = 0; // of a topic that knows no such config
+        }
+    }
+
+    /** How long the topic delays messages that name no time of their own. */
+    long delayMillis() {
+        return delayMillis;
+    }
+
+    Topic topic() {
+        return topic;
     }
 
     private static int maxBatchBytes(Topic topic) {

@@ -35,6 +35,7 @@ public final class Publisher {
     private final RetainedSink retained;
     private final UnstoredFanout unstored;
     private final ExactlyOnceGate marks;
+    private final @Nullable DelayedPublishes delayed;
     private final MessageHeaders headers = new MessageHeaders();
     private final @Nullable Placement[] placements = new @Nullable Placement[PLACEMENTS];
 
@@ -50,6 +51,7 @@ public final class Publisher {
         this.retained = retained;
         this.unstored = unstored;
         this.marks = marks;
+        this.delayed = services.held() == null ? null : new DelayedPublishes(services.held(), turn);
         this.routes = new TopicRoutes(services, tenant, turn, this);
     }
 
@@ -169,6 +171,11 @@ public final class Publisher {
             @Nullable SequencedListener heard) {
         PartitionWriter writer = place.writer;
         long now = services.clock().wallMillis();
+        headers.encode(message, who.origin(), exactlyOnce);
+        if (delayed != null && (headers.dueMillis() > now || writer.delayMillis() > 0)) {
+            delayed.hold(place, new Publish(who, message, exactlyOnce, told, heard), headers, now);
+            return;
+        }
         PublishCallback callback = told;
         SequencedListener sequenced = heard;
         if (message.retained()) {
@@ -185,7 +192,6 @@ public final class Publisher {
             callback = both;
             sequenced = both;
         }
-        headers.encode(message, who.origin(), exactlyOnce);
         writer.append(
                 now,
                 place.address.bytes(),

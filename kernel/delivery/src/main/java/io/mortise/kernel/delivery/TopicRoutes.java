@@ -17,6 +17,7 @@ import io.mortise.spi.broker.Topics;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -145,12 +146,13 @@ final class TopicRoutes implements Topics.TopicListener {
         publisher.goOn(route);
     }
 
-    private static Refusal refusal(@Nullable Throwable failure) {
+    /** Why a stage has failed. */
+    static Refusal refusal(@Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
         return cause instanceof RefusedException refused
                 ? refused.refusal()
-                : new Refusal(Reason.INTERNAL_ERROR, "creating a topic: " + cause);
+                : new Refusal(Reason.INTERNAL_ERROR, String.valueOf(cause));
     }
 
     @Override
@@ -158,6 +160,8 @@ final class TopicRoutes implements Topics.TopicListener {
         PartitionWriter[] of = writers.get(topic.id());
         if (of != null && of.length != topic.partitionCount()) {
             forget(topic);
+        } else if (of != null) {
+            Arrays.stream(of).forEach(PartitionWriter::topicChanged);
         }
         TopicRoute byName = topic.tenant().equals(tenant) ? routes.get(topic.name()) : null;
         if (byName != null && byName.catchAll && !topic.name().equals(TopicNames.CATCH_ALL)) {

@@ -9,6 +9,7 @@ import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.SerialExecutor;
 import io.mortise.kernel.held.HeldOpening.Opened;
 import io.mortise.kernel.held.HeldRecords.Stored;
+import io.mortise.kernel.partition.TransactionalPartition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -19,6 +20,11 @@ import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.plugin.Metrics;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,9 +35,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The broker's held messages: checks calls and carries them to one lane, where they wait while the
@@ -42,7 +45,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     static final int MOST_MESSAGES = 1_000_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerHeldMessages.class);
-    private static final long MOST_BYTES_AT_ONCE = 16 << 20;
+    private static final long MOST_BYTES_AT_ONCE = 32 << 20;
     private static final long MOST_UNWRITTEN_BYTES = 64 << 20;
     private static final int BYTES_AROUND_A_MESSAGE = 96;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -155,13 +158,18 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
             return new Refusal(
                     Reason.INVALID_REQUEST, topic.name() + " has no partition " + partition);
         }
-        long most = Long.parseLong(topic.config("max.message.bytes"));
+        if (!(topic.partition(partition) instanceof TransactionalPartition log)) {
+            return new Refusal(
+                    Reason.NOT_READY,
+                    "partition " + topic.name() + "-" + partition + " is not open");
+        }
+        int most = log.maxPayloadBytes();
         for (HeldMessage message : messages) {
             int size = HeldRecords.length(message.value());
             if (size > most) {
                 return new Refusal(
                         Reason.TOO_LARGE,
-                        "a delayed message of " + size + " bytes; max.message.bytes is " + most);
+                        "Message of " + size + " bytes; max.message.bytes is " + most);
             }
             if (message.dueMillis() != HeldMessage.UNDECIDED && tooLate(message.dueMillis())) {
                 return tooLate();

@@ -4,6 +4,7 @@ package io.mortise.kernel.held;
 
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.spi.broker.HeldMessage;
+
 import java.util.Comparator;
 
 /** What is in memory of one held message. */

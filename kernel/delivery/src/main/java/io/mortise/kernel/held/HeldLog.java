@@ -11,11 +11,13 @@ import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the log of held messages under one leader epoch. Nobody else does, so a record's offset is

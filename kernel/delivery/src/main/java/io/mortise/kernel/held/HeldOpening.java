@@ -12,13 +12,15 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds or creates the log of held messages, and reads it. */
 final class HeldOpening {
@@ -29,7 +31,7 @@ final class HeldOpening {
             Map.of(
                     "durability", "DISK",
                     "cleanup.policy", "compact",
-                    "delete.retention.ms", "60000",
+                    "delete.retention.ms", "600000",
                     "segment.bytes", "16777216",
                     "max.message.bytes", "104857600");
 

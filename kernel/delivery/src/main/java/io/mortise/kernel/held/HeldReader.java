@@ -14,6 +14,7 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
+
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

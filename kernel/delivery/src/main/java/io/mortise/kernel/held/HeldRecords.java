@@ -10,11 +10,13 @@ import io.mortise.spi.broker.HeldMessage;
 import io.mortise.spi.broker.HeldMessage.Property;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /** The records of the log of held messages, as docs/internals/file-formats.md has them. Pure. */
 final class HeldRecords {

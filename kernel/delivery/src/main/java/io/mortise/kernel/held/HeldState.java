@@ -7,11 +7,13 @@ import io.mortise.kernel.held.HeldRecords.Append;
 import io.mortise.kernel.held.HeldRecords.Source;
 import io.mortise.kernel.held.HeldRecords.Stored;
 import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** What the log of held messages adds up to, without their bytes. Used by one thread at a time. */
 final class HeldState {
@@ -63,7 +65,8 @@ final class HeldState {
                 }
             }
             case HeldRecords.APPEND ->
-                    appends.compute(key, (_, _) -> value == null ? null : HeldRecords.append(value));
+                    appends.compute(
+                            key, (_, _) -> value == null ? null : HeldRecords.append(value));
             case HeldRecords.SOURCE -> {
                 sources.remove(key);
                 if (value != null) {

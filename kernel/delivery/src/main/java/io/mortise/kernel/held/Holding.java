@@ -12,6 +12,9 @@ import io.mortise.spi.broker.HeldMessages.Once;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,7 +30,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The held messages from one reading of their log until it fails or the broker stops: notes

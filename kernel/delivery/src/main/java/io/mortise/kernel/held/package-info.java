@@ -5,7 +5,7 @@
  * io.mortise.kernel.held.BrokerHeldMessages} is the way in. How it works:
  * docs/internals/held-messages.md.
  *
- * <p>Imports {@code delivery}, {@code record}, {@code state}.
+ * <p>Imports {@code delivery}, {@code partition}, {@code record}, {@code state}.
  *
  * <ul>
  *   <li>A message that was held is appended once and not before its time, and one that was

@@ -50,7 +50,8 @@ public final class Transactions {
         return timeoutNanos;
     }
 
-    CompletionStage<Long> producerId() {
+    /** One that nobody else has. */
+    public CompletionStage<Long> producerId() {
         lock.lock();
         try {
             if (left > 0) {

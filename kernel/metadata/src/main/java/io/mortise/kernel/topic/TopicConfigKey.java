@@ -5,6 +5,7 @@ package io.mortise.kernel.topic;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Topics.ConfigKey;
 
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,13 @@ enum TopicConfigKey {
             Integer.MAX_VALUE,
             "Largest record batch that Kafka clients may send; where it is set, also the largest"
                     + " payload that others may publish. More than 100 MiB counts as that."),
+    DELIVERY_DELAY_MS(
+            HeldMessages.DELAY_CONFIG,
+            "0",
+            0,
+            HeldMessages.MOST_DELAY_MILLIS,
+            "Milliseconds until a message of a Kafka, MQTT or AMQP client becomes visible, unless"
+                    + " it names a time of its own."),
     MESSAGE_TIMESTAMP_TYPE(
             "message.timestamp.type",
             List.of("CreateTime", "LogAppendTime"),

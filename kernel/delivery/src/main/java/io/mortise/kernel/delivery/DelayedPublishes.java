@@ -1,0 +1,95 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.delivery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.record.HeaderCursor;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.HeldMessage;
+import io.mortise.spi.broker.HeldMessage.Property;
+import io.mortise.spi.broker.HeldMessages;
+import io.mortise.spi.broker.PublishCallback;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Has publishes held that are not due yet, by their own time or by their topic's delay. Their
+ * publisher stops reading until they are durable. Used on one loop.
+ */
+final class DelayedPublishes {
+    private static final String OWNER = "publishers";
+
+    private final HeldMessages held;
+    private final LoopTurn turn;
+
+    DelayedPublishes(HeldMessages held, LoopTurn turn) {
+        this.held = held;
+        this.turn = turn;
+    }
+
+    /**
+     * @param headers of its message
+     */
+    void hold(Placement place, Publish publish, MessageHeaders headers, long nowMillis) {
+        PartitionWriter writer = place.writer;
+        if (publish.exactlyOnce() != null || publish.message().retained()) {
+            // Both are found again after a crash by their place in the topic's log.
+            var refusal =
+                    new Refusal(
+                            Reason.UNSUPPORTED,
+                            "topic '"
+                                    + writer.topic().name()
+                                    + "' delays its messages: they cannot be retained or of QoS 2");
+            turn.execute(() -> publish.refuse(refusal));
+            return;
+        }
+        byte[] key =
+                place.keyLength < 0
+                        ? null
+                        : Arrays.copyOfRange(
+                                place.address.bytes(),
+                                place.keyFrom,
+                                place.keyFrom + place.keyLength);
+        byte[] value = ByteBufUtil.getBytes(publish.message().payload());
+        publish.message().payload().release();
+        long due = headers.dueMillis() > 0 ? headers.dueMillis() : nowMillis + writer.delayMillis();
+        publish.who().stalled();
+        held.hold(
+                        OWNER,
+                        writer.topic(),
+                        writer.index(),
+                        new HeldMessage(key, value, decode(headers), true, due))
+                .whenComplete((_, failed) -> turn.execute(() -> completed(publish, failed)));
+    }
+
+    private static void completed(Publish publish, @Nullable Throwable failed) {
+        PublishCallback callback = publish.callback();
+        if (callback != null) {
+            callback.completed(failed == null ? null : TopicRoutes.refusal(failed));
+        }
+        publish.who().resumed();
+    }
+
+    private static List<Property> decode(MessageHeaders headers) {
+        ByteBuf bytes = headers.bytes();
+        var cursor = new HeaderCursor();
+        cursor.reset(bytes, bytes.readerIndex(), bytes.writerIndex(), headers.count());
+        List<Property> all = new ArrayList<>();
+        while (cursor.next()) {
+            all.add(
+                    new Property(
+                            bytes.toString(cursor.nameIndex(), cursor.nameLength(), UTF_8),
+                            ByteBufUtil.getBytes(
+                                    bytes, cursor.valueIndex(), cursor.valueLength())));
+        }
+        return all;
+    }
+}

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Apache Kafka from its jars as a peer: one KRaft node.
-#   kafka.sh fetch LIBS | start LIBS DIR PORT [CPU] | stop DIR | tool LIBS CLASS ARGS...
+#   kafka.sh fetch LIBS | start LIBS DIR PORT [CPU] | restart LIBS DIR PORT [CPU] | stop DIR | tool LIBS CLASS ARGS...
 # Environment: JAVA (java of JDK 17 or later), KAFKA_VERSION (4.3.1), KAFKA_HEAP (1g)
 set -euo pipefail
 java=${JAVA:-java}
@@ -48,8 +48,8 @@ LOG
     touch "$1/.fetched-$version"
 }
 
-start() { # LIBS DIR PORT [CPU]
-    local libs=$1 dir=$2 port=$3 cpu=${4:-}
+format() { # LIBS DIR PORT
+    local libs=$1 dir=$2 port=$3
     rm -rf "$dir"
     mkdir -p "$dir/data"
     cat > "$dir/server.properties" << CONF
@@ -71,14 +71,19 @@ share.coordinator.state.topic.min.isr=1
 group.initial.rebalance.delay.ms=0
 CONF
     run_java "$libs" 256m kafka.tools.StorageTool format --cluster-id MkU3OEVBNTcwNTJENDM2Qg -c "$dir/server.properties" > "$dir/format.log" 2>&1
+}
+
+start() { # LIBS DIR PORT [CPU]: over the data that is there
+    local libs=$1 dir=$2 cpu=${4:-}
+    rm -f "$dir/broker.log"
     # The options of kafka-run-class.sh and kafka-server-start.sh.
     ${cpu:+taskset -c "$cpu"} "$java" "-Xms$heap" "-Xmx$heap" -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 \
         -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -Djava.awt.headless=true \
         "-Dlog4j2.configurationFile=$libs/log4j2.properties" -Dbench.log=INFO -cp "$libs/*" \
         kafka.Kafka "$dir/server.properties" > "$dir/broker.log" 2>&1 &
     echo $! > "$dir/pid"
-    for _ in $(seq 240); do
-        grep -q 'Kafka Server started' "$dir/broker.log" && exit 0
+    for _ in $(seq 720); do
+        grep -qs 'Kafka Server started' "$dir/broker.log" && exit 0
         sleep 0.25
     done
     echo "Kafka did not come up, see $dir/broker.log" >&2
@@ -89,7 +94,11 @@ command=${1:-}
 [ $# -gt 0 ] && shift
 case $command in
     fetch) fetch "$1" ;;
-    start) start "$@" ;;
+    start)
+        format "$@"
+        start "$@"
+        ;;
+    restart) start "$@" ;;
     stop)
         pid=$(cat "$1/pid")
         kill "$pid" 2> /dev/null || true

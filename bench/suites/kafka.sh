@@ -16,10 +16,10 @@ peer_topic() { # NAME OPTIONS...
     local topic=$1
     shift
     bash bench/peers/kafka.sh tool "$kafka_libs" org.apache.kafka.tools.TopicCommand --bootstrap-server 127.0.0.1:$peer_port --create --topic "$topic" \
-        --partitions 4 "$@" > /dev/null 2>&1
+        --partitions "${peer_partitions:-4}" "$@" > /dev/null 2>&1
 }
-start_peer() { # sets peer
-    bash bench/peers/kafka.sh start "$kafka_libs" "$work/kafka" $peer_port $broker_cpu
+start_peer() { # [restart]: sets peer
+    bash bench/peers/kafka.sh "${1:-start}" "$kafka_libs" "$work/kafka" $peer_port "$broker_cpu"
     peer=$(cat "$work/kafka/pid")
     pids+=("$peer")
 }

@@ -74,7 +74,13 @@ public final class TopicCheck {
 
     private static long[] read(String bootstrap, String topic, boolean mqtt) {
         Map<String, Object> config =
-                Map.of("bootstrap.servers", bootstrap, "fetch.max.bytes", 8 << 20);
+                Map.of(
+                        "bootstrap.servers",
+                        bootstrap,
+                        "fetch.max.bytes",
+                        8 << 20,
+                        "isolation.level",
+                        "read_committed");
         long[] sums = new long[2];
         try (var consumer =
                 new KafkaConsumer<>(

@@ -1,0 +1,40 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.bench;
+
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Runs a tool many times at once in one JVM, each on a thread of its own: 200 producers of Kafka's
+ * ProducerPerformance are then not 200 JVMs.
+ */
+public final class ManyRuns {
+    private ManyRuns() {}
+
+    /**
+     * Arguments: how many, the tool's class, the tool's arguments. Exits with 1 if a run throws.
+     */
+    public static void main(String[] arguments) throws Exception {
+        Method tool = Class.forName(arguments[1]).getMethod("main", String[].class);
+        String[] given = Arrays.copyOfRange(arguments, 2, arguments.length);
+        List<Thread> runs = new ArrayList<>();
+        for (int i = Integer.parseInt(arguments[0]); i > 0; i--) {
+            runs.add(Thread.ofPlatform().start(() -> run(tool, given)));
+        }
+        for (Thread run : runs) {
+            run.join();
+        }
+    }
+
+    private static void run(Method tool, String[] arguments) {
+        try {
+            tool.invoke(null, (Object) arguments);
+        } catch (ReflectiveOperationException e) {
+            System.err.println(tool + " failed: " + e.getCause());
+            System.exit(1);
+        }
+    }
+}

@@ -43,6 +43,9 @@ public final class BatchingDelay implements Runnable {
     /** Fewer messages may be all that their senders send before they wait. */
     private static final int FEW = 3;
 
+    /** Fewer messages a second leave time for a turn each: a rest would only make them late. */
+    private static final double DENSE_PER_NANO = 5_000 / 1e9;
+
     /** So many are worth a turn, after the shortest rest. */
     private static final int ENOUGH = 256;
 
@@ -117,9 +120,13 @@ public final class BatchingDelay implements Runnable {
             messages = 0;
             turns = 0;
         }
-        boolean rests = moment < MOMENTS ? moment % 2 == 1 : worth;
+        boolean rests = moment < MOMENTS ? moment % 2 == 1 && isDense() : worth;
         times = Math.clamp(count / MANY, 1, mostTimes);
         return rests && count >= FEW && count < ENOUGH * mostTimes;
+    }
+
+    private boolean isDense() {
+        return without.messagesPerNano() >= DENSE_PER_NANO;
     }
 
     private void end(long elapsedNanos) {
@@ -136,7 +143,8 @@ public final class BatchingDelay implements Runnable {
         moment++;
         if (moment == MOMENTS) {
             worth =
-                    with.messagesPerNano() >= SAME * without.messagesPerNano()
+                    isDense()
+                            && with.messagesPerNano() >= SAME * without.messagesPerNano()
                             && with.turnsPerNano() <= FEWER * without.turnsPerNano();
             vain = worth ? 0 : Math.min(vain + 1, MOST_DOUBLINGS);
         }

@@ -57,6 +57,14 @@ class BatchingDelayTest {
     }
 
     @Test
+    void thereAreNoneForSomeThousandMessagesASecond() {
+        for (int turn = 0; turn < 30_000; turn++) { // 2 000 a second beside a disk that takes 2 ms
+            clock.advanceNanos(2_000_000);
+            assertThat(rest.isWorth(4)).isFalse();
+        }
+    }
+
+    @Test
     void theyAreLongerWhereMoreComes() {
         rests(nanos -> (int) (nanos / 100_000));
         assertThat(rest.nanos()).isEqualTo(REST_NANOS);

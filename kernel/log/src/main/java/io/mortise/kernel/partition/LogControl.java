@@ -154,7 +154,10 @@ final class LogControl {
             truncate(opened);
             generations.drop(opened, opened.startOffset());
             log.configure(settings);
-            PartitionState state = replay(opened);
+            boolean compacted = settings.compact() != null;
+            long now = context.clock().wallMillis();
+            var replay = new LogReplay(id, opened, now, context.damage(), compacted);
+            PartitionState state = state(replay, opened);
             log.compaction().opened(opened);
             storage = opened;
             int least = Math.max(epoch, state.epochs().latest() + 1);
@@ -162,6 +165,7 @@ final class LogControl {
             EngineWriter writer = opened.active().engine().writer();
             boolean moves = Generations.behind(opened, settings);
             leadership.lead(writer, opened, state, context.epochs().reach(least), moves);
+            status.replayed(replay.bytes());
         } catch (IOException | RuntimeException e) {
             storage = null;
             closeQuietly(opened);
@@ -169,13 +173,9 @@ final class LogControl {
         }
     }
 
-    private PartitionState replay(GenerationChain opened) throws IOException {
+    private PartitionState state(LogReplay replay, GenerationChain opened) throws IOException {
         PartitionState saved = stateFile.read();
         boolean ofLostBatches = saved != null && saved.offset() > opened.endOffset();
-        boolean compacted = log.settings().compact() != null;
-        var replay =
-                new LogReplay(
-                        id, opened, context.clock().wallMillis(), context.damage(), compacted);
         PartitionState state = replay.state(saved);
         if (ofLostBatches) {
             stateFile.write(state.encode()); // or it would be believed once the log is longer

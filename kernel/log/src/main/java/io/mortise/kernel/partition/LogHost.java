@@ -136,9 +136,11 @@ public final class LogHost implements AutoCloseable {
         this.checks = new EngineChecks(context, engines);
         this.kept = new LogsByDirectory(context, logs.values(), engines, doomed, this::came);
         this.compactor = new Compactor(context, logs.values());
+        var replay = new ReplayBound(logs.values(), options);
         this.maintenance =
                 List.of(
                         scheduler.repeat(this::giveUpIdle, Math.max(1, options.idleNanos() / 2)),
+                        scheduler.repeat(replay::keep, Math.max(1, options.idleNanos() / 3)),
                         scheduler.repeat(this::retain, options.retentionNanos()),
                         scheduler.repeat(compactor::run, options.compactionNanos()));
         directories.start(scheduler, kept, options.reopenDelayNanos(), metrics);

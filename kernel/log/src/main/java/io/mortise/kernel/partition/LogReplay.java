@@ -32,6 +32,7 @@ final class LogReplay {
     private final long nowMillis;
     private final DamagedRanges damage;
     private final boolean compacted;
+    private long bytes;
 
     /**
      * @param nowMillis when producers that are found were last heard of, for all one knows: the
@@ -60,6 +61,11 @@ final class LogReplay {
         state.epochs().advanceStart(start);
         state.transactions().advanceStart(start);
         return new PartitionState(end, state.epochs(), state.producers(), state.transactions());
+    }
+
+    /** Of the batches that were read so far. */
+    long bytes() {
+        return bytes;
     }
 
     private void replay(PartitionState state, long from, long end) throws IOException {
@@ -96,6 +102,7 @@ final class LogReplay {
             for (LogSlice.Part part : slice.parts()) {
                 replay(state, SliceBytes.of(part));
             }
+            bytes += slice.sizeInBytes();
             return slice.nextOffset();
         }
     }

@@ -101,6 +101,15 @@ final class LogState {
         bytesSinceSnapshot += bytes;
     }
 
+    /** Batches of that many bytes were found behind the state file. */
+    void replayed(long bytes) {
+        bytesSinceSnapshot += bytes;
+    }
+
+    long bytesSinceSnapshot() {
+        return bytesSinceSnapshot;
+    }
+
     Transactions transactions() {
         return known.transactions();
     }

@@ -147,7 +147,27 @@ final class LogStatus {
         }
     }
 
+    /** Bytes of batches that the state file does not know of; 0 while it cannot be written. */
+    long bytesToReplay() {
+        lock.lock();
+        try {
+            return phase == Phase.LEADING ? state.bytesSinceSnapshot() : 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     // What others tell.
+
+    /** The opening read so many bytes behind the state file, and the next one would again. */
+    void replayed(long bytes) {
+        lock.lock();
+        try {
+            state.replayed(bytes);
+        } finally {
+            lock.unlock();
+        }
+    }
 
     /** As {@link Transactions#forget}. */
     boolean forget(Set<Long> markerOffsets) {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** Opening, closing, deleting, restarts, engines that come and go, retention, look-ups. */
 final class LogHostTest {
@@ -173,6 +174,29 @@ final class LogHostTest {
         assertThat(often.append(often.open(0), Batches.by(5, 0, 19, "x".repeat(100))).duplicate())
                 .isTrue();
         often.close();
+    }
+
+    @Test
+    void manyLogsTogetherHaveNoMoreToReplayThanAFewAlsoAfterACrash() throws IOException {
+        PartitionOptions options = PartitionOptions.defaults().withSnapshotBytes(1000);
+        var many = new HandDriven(options, new MemoryEngine(), world.files).withEngine();
+        for (int i = 0; i < 20; i++) {
+            many.append(many.open(i), Batches.by(5, 0, 0, "x".repeat(i < 10 ? 500 : 900)));
+        }
+        many.settle();
+        many.crash();
+        List<PartitionLog> logs = IntStream.range(0, 20).mapToObj(many::open).toList();
+
+        new ReplayBound(logs, options).keep();
+
+        List<Integer> kept = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            if (new StateFile(world.files, many.id(i)).read() != null) {
+                kept.add(i);
+            }
+        }
+        assertThat(kept).as("the largest").containsExactly(10, 11, 12, 13, 14, 15, 16, 17);
+        many.close();
     }
 
     @Test

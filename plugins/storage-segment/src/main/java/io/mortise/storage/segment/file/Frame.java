@@ -120,6 +120,22 @@ public final class Frame {
         return frame.getLong(DURABLE);
     }
 
+    /**
+     * The first index from {@code from} on where a whole header of a known type may lie; -1 if
+     * there is none. Each start searches the unused megabytes of the commit log with it.
+     *
+     * @param bytes on the heap, from index 0 of their array
+     */
+    static int find(ByteBuffer bytes, int from) {
+        byte[] array = bytes.array();
+        for (int at = from, last = bytes.limit() - SIZE; at <= last; at++) {
+            if (array[at + TYPE] >= DATA && array[at + TYPE] <= BEGIN) {
+                return at;
+            }
+        }
+        return -1;
+    }
+
     /** Whether a header of a frame with at most {@code greatest} bytes of payload lies here. */
     public static boolean headerPasses(
             ByteBuffer bytes,

@@ -56,7 +56,7 @@ final class FrameWalk {
             searched.clear().limit((int) Math.min(WINDOW, end - from));
             var ignored = file.read(searched, from);
             searched.flip();
-            for (int i = 0; i + Frame.SIZE <= searched.limit(); i++) {
+            for (int i = Frame.find(searched, 0); i >= 0; i = Frame.find(searched, i + 1)) {
                 long greatest = end - from - i - Frame.SIZE;
                 if (Frame.headerPasses(searched, i, greatest, salt, from + i, crc, scratch)
                         && at(from + i) != null) {

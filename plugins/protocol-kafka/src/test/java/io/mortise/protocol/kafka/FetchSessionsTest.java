@@ -268,6 +268,31 @@ class FetchSessionsTest {
     }
 
     @Test
+    void aSessionWatchesItsPartitionsBetweenFetchesUntilTheyMoveOrAreForgotten() throws Exception {
+        int session = open("t", 0, 1, 2);
+        assertThat(told(call(next(session, 1).setMaxWaitMs(1)))).isEmpty();
+        assertThat(told(call(next(session, 2).setMaxWaitMs(1)))).isEmpty();
+        assertThat(watches()).containsExactly(1, 1, 1);
+        append("t", 0);
+        call(next(session, 3).setForgottenTopicsData(List.of(forget("t", 1))));
+        assertThat(watches()).containsExactly(0, 0, 1);
+
+        FetchRequestData on = next(session, 4).setTopics(List.of(topic("t", at(0, 1))));
+        client.send(WireClient.request(on.setMaxWaitMs(50_000), BY_NAME));
+        await(() -> watches().getFirst() == 1);
+        append("t", 2);
+        assertThat(told(receive())).containsExactly("t-2@1+1");
+        client.close();
+        await(() -> watches().equals(List.of(0, 0, 0)));
+    }
+
+    private List<Integer> watches() {
+        return IntStream.range(0, 3)
+                .mapToObj(index -> broker.topics().partition("t", index).watches())
+                .toList();
+    }
+
+    @Test
     void whoEndsItsSessionNeedNotWaitForItsLongPoll() throws Exception {
         int session = open("t", 0);
         client.send(WireClient.request(next(session, 1).setMaxWaitMs(50_000), BY_NAME));

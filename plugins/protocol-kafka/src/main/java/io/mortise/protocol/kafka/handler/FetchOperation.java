@@ -8,7 +8,6 @@ import io.mortise.protocol.kafka.mapping.RefusalErrors;
 import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.spi.Refusal;
-import io.mortise.spi.Registration;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
@@ -24,8 +23,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -48,7 +45,6 @@ final class FetchOperation {
     /** Consumers of committed transactions see less. */
     private final Visibility sees;
 
-    private final List<Registration> watches = new ArrayList<>(0);
     private @Nullable ScheduledFuture<?> deadline;
     private long rulesVersion;
     private int next;
@@ -217,17 +213,9 @@ final class FetchOperation {
             return;
         }
         targets.releaseRecords();
-        if (deadline == null) {
-            waitForMore();
-        }
+        waitForMore();
         if (moved()) {
             connection.loop().execute(this::readAgain);
-        }
-    }
-
-    private void readIfMoved() {
-        if (!done && moved()) {
-            readAgain();
         }
     }
 
@@ -241,19 +229,11 @@ final class FetchOperation {
     }
 
     private void waitForMore() {
-        deadline =
-                connection
-                        .loop()
-                        .schedule(
-                                this::endWait,
-                                request.message().maxWaitMs(),
-                                TimeUnit.MILLISECONDS);
-        for (int i = 0; i < targets.size(); i++) {
-            Partition log = targets.slot(i).readable();
-            if (log != null) {
-                watches.add(log.onAdvance(sees, connection.loop(), moved -> readIfMoved()));
-            }
+        if (deadline == null) {
+            int millis = request.message().maxWaitMs();
+            deadline = connection.loop().schedule(this::endWait, millis, TimeUnit.MILLISECONDS);
         }
+        targets.await(connection.loop(), this::readAgain);
     }
 
     private void endWait() {
@@ -318,8 +298,10 @@ final class FetchOperation {
 
     private void stopWaiting() {
         done = true;
-        watches.forEach(Registration::close);
-        watches.clear();
+        targets.endWait();
+        if (session == null) {
+            targets.unwatch();
+        }
         if (deadline != null) {
             deadline.cancel(false);
         }

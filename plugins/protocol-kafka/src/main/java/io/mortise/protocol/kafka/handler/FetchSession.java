@@ -42,6 +42,7 @@ final class FetchSession {
     private final Queue<Runnable> waiting = new ArrayDeque<>(0);
     private int epoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
     private @Nullable Runnable answerNow;
+    private boolean ended;
     private volatile long lastUsedNanos;
 
     FetchSession(int id, KafkaConnection owner, boolean byId, long nowNanos) {
@@ -173,8 +174,23 @@ final class FetchSession {
         waiting.add(next);
     }
 
+    /** It was closed or has given way. A fetch under way is still answered. Any thread. */
+    void end() {
+        if (!owner.loop().inEventLoop()) {
+            owner.loop().execute(this::end);
+            return;
+        }
+        ended = true;
+        if (!busy()) {
+            targets.unwatch();
+        }
+    }
+
     void release() {
         answerNow = null;
+        if (ended) {
+            targets.unwatch();
+        }
         @Nullable Runnable next = waiting.poll();
         if (next != null) {
             next.run();

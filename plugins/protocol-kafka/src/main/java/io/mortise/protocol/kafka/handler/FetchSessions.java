@@ -36,7 +36,7 @@ import java.util.random.RandomGenerator;
 public final class FetchSessions {
     private static final long EVICTION_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-    /** About 150 bytes each, 450 where each topic has one. */
+    /** About 150 bytes each, 100 more while watched, 300 more where each topic has one. */
     private static final int PARTITIONS_PER_SLOT = 100;
 
     private static final long SEARCH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -205,6 +205,7 @@ public final class FetchSessions {
     private synchronized void remove(Entry entry) {
         if (entries.remove(entry.session.id(), entry)) {
             partitions -= entry.partitions;
+            entry.session.end();
             entry.session
                     .owner()
                     .connection()

@@ -4,6 +4,7 @@
 package io.mortise.protocol.kafka.handler;
 
 import io.mortise.protocol.kafka.codec.RecordSlices;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.broker.Topic;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * One partition of a fetch: what was asked, what was found so far, and in a session what the client
@@ -27,6 +29,8 @@ import java.util.List;
 final class FetchSlot {
     private static final int ANY_EPOCH = -1;
     private static final long UNKNOWN = -1;
+
+    private record Watch(Partition log, Visibility sees, Registration registration) {}
 
     private final FetchedTopic topic;
     private final int index;
@@ -46,6 +50,8 @@ final class FetchSlot {
     private Visibility sees = Visibility.COMMITTED;
     private long seenEnd;
     private int seenEpoch;
+
+    private @Nullable Watch watch;
 
     // told
     private long toldHighWatermark = UNKNOWN;
@@ -140,6 +146,25 @@ final class FetchSlot {
     boolean moved() {
         Partition log = readable();
         return log != null && (end(log) != seenEnd || log.leaderEpoch() != seenEpoch);
+    }
+
+    /** Tells {@code targets} when the log that {@link #check} found moves, unless it does so. */
+    void watch(Executor loop, FetchTargets targets) {
+        Partition log = readable();
+        if (watch != null && watch.log().equals(log) && watch.sees() == sees) {
+            return;
+        }
+        unwatch();
+        if (log != null) {
+            watch = new Watch(log, sees, log.onAdvance(sees, loop, _ -> targets.advanced(this)));
+        }
+    }
+
+    void unwatch() {
+        if (watch != null) {
+            watch.registration().close();
+            watch = null;
+        }
     }
 
     /** What was found is not handed out if the topic may not be read any more. */

@@ -10,6 +10,7 @@ import io.mortise.spi.protocol.ConnectedClient.Source;
 
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,12 +18,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 
 /** The topics and partitions of one fetch, or of a session's fetches. Event loop. */
 final class FetchTargets implements ClientNotes.Fetched {
     private final List<FetchedTopic> topics = new ArrayList<>(4);
     private final List<FetchSlot> slots = new ArrayList<>(4);
     private int first;
+
+    /** The fetch that waits for a log to move. */
+    private @Nullable Runnable waiter;
 
     /** What one request names, in its order. */
     static FetchTargets of(List<FetchTopic> asked) {
@@ -49,6 +54,7 @@ final class FetchTargets implements ClientNotes.Fetched {
     }
 
     void remove(Set<FetchSlot> goneSlots, Set<FetchedTopic> goneTopics) {
+        goneSlots.forEach(FetchSlot::unwatch);
         slots.removeIf(goneSlots::contains);
         topics.removeIf(goneTopics::contains);
         first = 0;
@@ -77,6 +83,35 @@ final class FetchTargets implements ClientNotes.Fetched {
         for (FetchedTopic topic : topics) {
             topic.refresh(services, connection);
         }
+    }
+
+    /**
+     * Runs {@code moved} whenever a log has moved, until {@link #endWait}. The logs stay watched
+     * after that, until {@link #unwatch} or until they move while nobody waits: the next fetch of a
+     * session does not register with a thousand quiet partitions again.
+     */
+    void await(Executor loop, Runnable moved) {
+        waiter = moved;
+        for (FetchSlot slot : slots) {
+            slot.watch(loop, this);
+        }
+    }
+
+    /** The log of a watched partition may have moved. */
+    void advanced(FetchSlot slot) {
+        if (waiter == null) {
+            slot.unwatch();
+        } else if (slot.moved()) {
+            waiter.run();
+        }
+    }
+
+    void endWait() {
+        waiter = null;
+    }
+
+    void unwatch() {
+        slots.forEach(FetchSlot::unwatch);
     }
 
     void forgetAnswers() {

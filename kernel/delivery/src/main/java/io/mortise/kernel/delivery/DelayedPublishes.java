@@ -47,7 +47,8 @@ final class DelayedPublishes {
                             Reason.UNSUPPORTED,
                             "topic '"
                                     + writer.topic().name()
-                                    + "' delays its messages: they cannot be retained or of QoS 2");
+                                    + "' delays its messages: they cannot be retained, nor have QoS"
+                                    + " 2 in a session that is kept");
             turn.execute(() -> publish.refuse(refusal));
             return;
         }

@@ -3,6 +3,7 @@
 
 package io.mortise.protocol.kafka.handler;
 
+import io.mortise.protocol.kafka.mapping.DelayedBatch;
 import io.mortise.protocol.kafka.mapping.ProducedBatch;
 import io.mortise.protocol.kafka.mapping.RecordRules;
 import io.mortise.protocol.kafka.mapping.RefusalErrors;
@@ -10,6 +11,7 @@ import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Placement;
@@ -62,6 +64,7 @@ final class ProduceOperation implements Runnable {
     private ByteBuffer batch = NOTHING;
 
     private int batchRecords;
+    private @Nullable DelayedBatch delayed;
 
     private PartitionProduceResponse answer = NO_ANSWER;
     private Tracing.@Nullable Appending spans;
@@ -147,14 +150,20 @@ final class ProduceOperation implements Runnable {
             answer.setLogStartOffset(led.logStartOffset());
         }
         ByteBuffer bytes = data.records() instanceof MemoryRecords r ? r.buffer() : null;
-        RecordRules rules = RecordRules.of(known, services.clock().wallMillis());
+        long now = services.clock().wallMillis();
+        RecordRules rules = RecordRules.of(known, now);
         ProducedBatch.Fault fault = ProducedBatch.judge(bytes, request.version(), rules);
         if (fault != null || bytes == null) {
             return refuse(
                     fault == null ? Errors.INVALID_RECORD : fault.error(),
                     fault == null ? null : fault.message());
         }
-        batch = bytes;
+        try {
+            delayed = DelayedBatch.split(bytes, rules, known, data.index(), now);
+        } catch (RefusedException e) {
+            return refuse(Errors.INVALID_RECORD, e.refusal().message());
+        }
+        batch = delayed == null ? bytes : delayed.rest();
         batchRecords = BatchHeader.recordCount(bytes, bytes.position());
         Tracing tracing = services.broker().tracing();
         spans =
@@ -207,6 +216,9 @@ final class ProduceOperation implements Runnable {
                     .setLogAppendTimeMs(placement.logAppendTimeMillis());
             topicResponse.partitionResponses().add(answer);
             connection.traffic().publishes().add(batchRecords);
+            if (delayed != null) {
+                hold(delayed, answer);
+            }
             if (asked != AckLevel.SEQUENCED) {
                 pending++;
             } else if (spans != null) {
@@ -232,6 +244,22 @@ final class ProduceOperation implements Runnable {
         Errors error = RefusalErrors.of(refusal);
         boolean notOpen = error == Errors.LEADER_NOT_AVAILABLE; // which answers no produce request
         return refuse(notOpen ? Errors.NOT_LEADER_OR_FOLLOWER : error, refusal.message());
+    }
+
+    private void hold(DelayedBatch records, PartitionProduceResponse answer) {
+        pending++;
+        records.holdIn(services.broker().heldMessages())
+                .whenCompleteAsync(
+                        (_, failure) -> {
+                            if (failure != null) {
+                                failed = true;
+                                answer.setErrorCode(RefusalErrors.of(failure).code())
+                                        .setErrorMessage(RefusalErrors.message(failure))
+                                        .setBaseOffset(UNKNOWN_OFFSET);
+                            }
+                            finishOne();
+                        },
+                        connection.loop());
     }
 
     private void stall() {

@@ -14,9 +14,16 @@ import org.jspecify.annotations.Nullable;
  * @param keyed whether it must have a key, as in compacted topics
  * @param earliestMillis least timestamp
  * @param latestMillis greatest timestamp
+ * @param delays notes the headers of delays that are found on the way
  */
-public record RecordRules(boolean keyed, long earliestMillis, long latestMillis) {
+public record RecordRules(
+        boolean keyed, long earliestMillis, long latestMillis, DelayHeaders delays) {
     private static final long NO_TIMESTAMP = -1;
+
+    /** For one batch. */
+    RecordRules(boolean keyed, long earliestMillis, long latestMillis) {
+        this(keyed, earliestMillis, latestMillis, new DelayHeaders());
+    }
 
     /** The rules of a topic, at that time. */
     public static RecordRules of(Topic topic, long nowMillis) {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 
 /** Walks decompressed records, within a bound on their bytes. */
 final class RecordStream {
@@ -75,7 +76,13 @@ final class RecordStream {
             return ProducedBatch.invalid("record " + index + " with " + headers + " headers");
         }
         for (int i = 0; i < headers; i++) {
-            skip(varint(), false, end);
+            int name = varint();
+            if (DelayHeaders.candidate(name) && read + name <= end) {
+                rules.delays().look(ByteBuffer.wrap(in.readNBytes(name)));
+                read += name;
+            } else {
+                skip(name, false, end);
+            }
             skip(varint(), true, end);
         }
         return null;

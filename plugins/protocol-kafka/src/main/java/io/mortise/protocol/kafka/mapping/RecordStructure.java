@@ -63,7 +63,11 @@ final class RecordStructure {
             return ProducedBatch.invalid("record " + index + " with " + headers + " headers");
         }
         for (int i = 0; i < headers; i++) {
-            skip(in, varint(in), false);
+            int name = varint(in);
+            skip(in, name, false);
+            if (DelayHeaders.candidate(name)) {
+                rules.delays().look(in.slice(in.position() - name, name));
+            }
             skip(in, varint(in), true);
         }
         return null;

@@ -39,6 +39,7 @@ public final class FakeTopics implements Topics {
             List.of(
                     new ConfigKey("durability", "string", "DISK", "when a record is safe"),
                     new ConfigKey("cleanup.policy", "list", "delete", "what happens to old ones"),
+                    new ConfigKey("delivery.delay.ms", "long", "0", "how long records wait"),
                     new ConfigKey("message.timestamp.type", "string", "CreateTime", "whose time"),
                     new ConfigKey("message.timestamp.before.max.ms", "long", MAX, "how old"),
                     new ConfigKey("message.timestamp.after.max.ms", "long", MAX, "how new"),

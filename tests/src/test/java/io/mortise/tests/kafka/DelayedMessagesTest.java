@@ -1,0 +1,279 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+
+import io.mortise.kernel.broker.EmbeddedBroker;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** Delayed messages are stored at once and appear when they are due, in every protocol. */
+final class DelayedMessagesTest {
+    private static final String DELAY = "mortise-delay-ms";
+    private static final String DUE = "mortise-deliver-at";
+    private static final String AN_HOUR = "3600000";
+
+    @TempDir private Path data;
+    private EmbeddedBroker broker;
+
+    @BeforeEach
+    void start() throws Exception {
+        broker =
+                EmbeddedBroker.builder(data)
+                        .plugins(
+                                "storage-segment",
+                                "protocol-kafka",
+                                "protocol-mqtt",
+                                "protocol-amqp")
+                        .start();
+    }
+
+    @AfterEach
+    void stop() {
+        broker.close();
+    }
+
+    private String bootstrap() {
+        return "127.0.0.1:" + broker.port("kafka");
+    }
+
+    private void create(String topic, Map<String, String> configs) throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap()))) {
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(configs)))
+                    .all()
+                    .get();
+        }
+    }
+
+    private KafkaProducer<String, String> producer(Map<String, Object> more) {
+        Map<String, Object> config = new HashMap<>(more);
+        config.put("bootstrap.servers", bootstrap());
+        return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+    }
+
+    private static ProducerRecord<String, String> record(
+            String topic, String value, String header, Object time) {
+        var record = new ProducerRecord<>(topic, "k", value);
+        record.headers().add("kept", null).add(header, time.toString().getBytes(UTF_8));
+        return record;
+    }
+
+    private List<ConsumerRecord<String, String>> read(String topic, int count) {
+        try (var consumer =
+                new KafkaConsumer<>(
+                        Map.of(
+                                "bootstrap.servers",
+                                bootstrap(),
+                                "auto.offset.reset",
+                                "earliest",
+                                "fetch.max.wait.ms",
+                                50),
+                        new StringDeserializer(),
+                        new StringDeserializer())) {
+            consumer.assign(
+                    consumer.partitionsFor(topic).stream()
+                            .map(it -> new TopicPartition(topic, it.partition()))
+                            .toList());
+            return KafkaBroker.poll(consumer, count);
+        }
+    }
+
+    private Mqtt5BlockingClient device() {
+        Mqtt5BlockingClient device =
+                Mqtt5Client.builder()
+                        .serverHost("127.0.0.1")
+                        .serverPort(broker.port("mqtt"))
+                        .buildBlocking();
+        device.connect();
+        return device;
+    }
+
+    private Connection amqp() throws Exception {
+        var factory = new ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(broker.port("amqp"));
+        return factory.newConnection();
+    }
+
+    @Test
+    void everyProtocolSeesARecordWhenItIsDue() throws Exception {
+        create("orders", Map.of());
+        List<String> expected = List.of("prompt", "sooner", "later");
+        Mqtt5BlockingClient device = device();
+        try (var arrived = device.publishes(MqttGlobalPublishFilter.ALL);
+                Connection connection = amqp()) {
+            device.subscribeWith().topicFilter("orders/#").send();
+            Channel channel = connection.createChannel();
+            String queue = channel.queueDeclare().getQueue();
+            channel.queueBind(queue, "amq.topic", "orders.#");
+            var queued = new LinkedBlockingQueue<String>();
+            channel.basicConsume(
+                    queue, true, (_, it) -> queued.add(new String(it.getBody(), UTF_8)), _ -> {});
+
+            long sent = System.currentTimeMillis();
+            try (var producer = producer(Map.of("linger.ms", 60_000, "compression.type", "zstd"))) {
+                producer.send(
+                        record("orders", "not today", DUE, Instant.now().plusSeconds(86_400)));
+                producer.send(record("orders", "later", DELAY, 600));
+                producer.send(record("orders", "prompt", DELAY, 0));
+                producer.send(record("orders", "sooner", DUE, sent + 300));
+            }
+
+            List<ConsumerRecord<String, String>> records = read("orders", 3);
+            assertThat(records).extracting(ConsumerRecord::value).isEqualTo(expected);
+            assertThat(records.get(1).timestamp()).isGreaterThanOrEqualTo(sent + 300);
+            assertThat(records.get(2).timestamp()).isGreaterThanOrEqualTo(sent + 600);
+            assertThat(records.get(2).key()).isEqualTo("k");
+            assertThat(records.get(2).headers())
+                    .singleElement()
+                    .satisfies(
+                            it -> {
+                                assertThat(it.key()).isEqualTo("kept");
+                                assertThat(it.value()).isNull();
+                            });
+            for (String value : expected) {
+                assertThat(arrived.receive(30, TimeUnit.SECONDS).orElseThrow().getPayloadAsBytes())
+                        .asString()
+                        .isEqualTo(value);
+                assertThat(queued.poll(30, TimeUnit.SECONDS)).isEqualTo(value);
+            }
+        } finally {
+            device.disconnect();
+        }
+    }
+
+    @Test
+    void aTopicDelaysWhatNamesNoTimeAndKeepsItsOrderOverARestart() throws Exception {
+        create("slow", Map.of("delivery.delay.ms", "1500"));
+        long sent = System.currentTimeMillis();
+        List<String> expected = new ArrayList<>();
+        try (var producer = producer(Map.of("batch.size", 200))) {
+            for (int i = 0; i < 100; i++) {
+                expected.add("kafka " + i);
+                producer.send(new ProducerRecord<>("slow", "kafka " + i));
+            }
+        }
+        Mqtt5BlockingClient device = device();
+        device.publishWith()
+                .topic("slow/a")
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .payload("mqtt".getBytes(UTF_8))
+                .send();
+        expected.add("mqtt");
+        assertThatThrownBy(
+                        () ->
+                                device.publishWith()
+                                        .topic("slow/a")
+                                        .qos(MqttQos.AT_LEAST_ONCE)
+                                        .retain(true)
+                                        .send())
+                .hasMessageContaining("PUBACK");
+        device.disconnect();
+        stop();
+        start();
+
+        List<ConsumerRecord<String, String>> records = read("slow", expected.size());
+        assertThat(records).extracting(ConsumerRecord::value).isEqualTo(expected);
+        assertThat(records).allMatch(it -> it.timestamp() >= sent + 1500);
+    }
+
+    @Test
+    void librdkafkaWritesAndReadsPastThePlacesThatStayEmpty() throws Exception {
+        create("jobs", Map.of());
+        kcat("1\n2\n", "-P", "-H", DELAY + "=" + AN_HOUR, "-X", "enable.idempotence=true");
+        assertThat(kcat("", "-C", "-e")).isEmpty();
+        kcat("3\n", "-P", "-H", DELAY + "=100");
+        assertThat(kcat("", "-C", "-c", "1")).isEqualTo("3\n");
+    }
+
+    private String kcat(String input, String... options) throws Exception {
+        List<String> words =
+                new ArrayList<>(
+                        List.of("timeout", "60", "kcat", "-q", "-b", bootstrap(), "-t", "jobs"));
+        words.addAll(List.of(options));
+        Process kcat = new ProcessBuilder(words).redirectErrorStream(true).start();
+        try (var in = kcat.getOutputStream()) {
+            in.write(input.getBytes(UTF_8));
+        }
+        String said = new String(kcat.getInputStream().readAllBytes(), UTF_8);
+        assertThat(kcat.waitFor()).as(said).isZero();
+        return said;
+    }
+
+    @Test
+    void aDelayOfAmqpHoldsForKafkaToo() throws Exception {
+        try (Connection connection = amqp()) {
+            Channel channel = connection.createChannel();
+            channel.exchangeDeclare(
+                    "later", "x-delayed-message", true, false, Map.of("x-delayed-type", "direct"));
+            channel.queueBind(channel.queueDeclare().getQueue(), "later", "k");
+            channel.confirmSelect();
+            for (int delay : new int[] {3_600_000, 100}) {
+                var properties =
+                        new AMQP.BasicProperties.Builder()
+                                .headers(Map.of("x-delay", delay))
+                                .build();
+                channel.basicPublish("later", "k", properties, ("after " + delay).getBytes(UTF_8));
+            }
+            channel.waitForConfirmsOrDie(30_000);
+            assertThat(read("amq.exchange.later", 1))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("after 100");
+        }
+    }
+
+    @Test
+    void aTimeThatCannotBeReadIsRefusedWithTheReason() throws Exception {
+        create("t", Map.of());
+        try (var producer = producer(Map.of())) {
+            Map.of(
+                            record("t", "a", DELAY, "5s"), "takes milliseconds as text",
+                            record("t", "b", DELAY, -1), "takes milliseconds as text",
+                            record("t", "c", DUE, "2027-01-31 09:00"),
+                                    "such as 2027-01-31T09:00:00Z",
+                            record("t", "d", DELAY, Long.MAX_VALUE), "more than 366 days")
+                    .forEach(
+                            (record, reason) ->
+                                    assertThatThrownBy(() -> producer.send(record).get())
+                                            .hasCauseInstanceOf(InvalidRecordException.class)
+                                            .hasMessageContaining(reason));
+            producer.send(record("t", "fine", DELAY, " 1 ")).get();
+        }
+        assertThat(read("t", 1)).extracting(ConsumerRecord::value).containsExactly("fine");
+    }
+}

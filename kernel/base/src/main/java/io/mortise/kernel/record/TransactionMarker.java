@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.record;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -12,13 +14,18 @@ import java.nio.ByteBuffer;
 
 /**
  * The control record that ends a producer's transaction in one partition (KIP-98): its key is
- * version and type, its value version and the coordinator's epoch.
+ * version and type, its value version and the coordinator's epoch. A commit marker also has a
+ * header, which Kafka's clients ignore, with the offset of the transaction's first record.
  *
  * @param commit whether what the producer wrote counts
  * @param coordinatorEpoch of the transaction coordinator that decided it
  */
 public record TransactionMarker(
         long producerId, short producerEpoch, boolean commit, int coordinatorEpoch) {
+    /** In place of a first offset: the transaction has no records here, or the marker is silent. */
+    public static final long NO_FIRST_OFFSET = -1;
+
+    private static final byte[] FIRST_OFFSET = "first-offset".getBytes(US_ASCII);
     private static final short VERSION = 0;
     private static final short ABORT = 0;
     private static final short COMMIT = 1;
@@ -32,9 +39,39 @@ public record TransactionMarker(
         builder.begin(target, BatchFormat.TRANSACTIONAL | BatchFormat.CONTROL);
         byte[] key = ByteBuffer.allocate(KEY_BYTES).putShort(VERSION).putShort(type()).array();
         ByteBuf value = Unpooled.buffer(VALUE_BYTES).writeShort(VERSION).writeInt(coordinatorEpoch);
-        builder.append(timestampMillis, key, 0, key.length, value, Unpooled.EMPTY_BUFFER, 0);
+        ByteBuf headers = Unpooled.buffer(32);
+        if (commit) {
+            byte[] none = ByteBuffer.allocate(Long.BYTES).putLong(NO_FIRST_OFFSET).array();
+            HeaderEncoder.write(headers, FIRST_OFFSET, none);
+        }
+        builder.append(timestampMillis, key, 0, key.length, value, headers, commit ? 1 : 0);
         builder.finish(producerId, producerEpoch);
         return target;
+    }
+
+    /** Writes where the transaction began into what {@link #batch} has made of a commit marker. */
+    public static void stampFirstOffset(ByteBuf batch, long firstOffset) {
+        int index = batch.readerIndex();
+        batch.setLong(batch.writerIndex() - Long.BYTES, firstOffset);
+        batch.setInt(
+                index + BatchFormat.CRC,
+                BatchFormat.computeCrc(batch, index, batch.readableBytes()));
+    }
+
+    /** Where the transaction of the marker at {@code index} began, or {@link #NO_FIRST_OFFSET}. */
+    public static long firstOffset(ByteBuf batch, int index) {
+        var cursor = new RecordCursor();
+        cursor.reset(batch, index);
+        if (cursor.next()) {
+            var headers = new HeaderCursor();
+            cursor.headers(headers);
+            while (headers.next()) {
+                if (headers.named(FIRST_OFFSET) && headers.valueLength() == Long.BYTES) {
+                    return batch.getLong(headers.valueIndex());
+                }
+            }
+        }
+        return NO_FIRST_OFFSET;
     }
 
     private short type() {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Walks the records of batches that were read from a partition, as messages. Markers and aborted
- * transactions are passed over; so is a batch that cannot be decompressed, which is counted. Used
- * on one loop, not reentrant.
+ * transactions are passed over, unless the visitor has its own rule; so is a batch that cannot be
+ * decompressed, which is counted. Used on one loop, not reentrant.
  */
 final class BatchWalk {
     private static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
@@ -40,19 +40,19 @@ final class BatchWalk {
         }
     }
 
+    /** What a walk does with a batch. */
+    enum Verdict {
+        SHOW,
+        PASS,
+        /** The walk ends before it. */
+        STOP
+    }
+
     /** Sees the messages in order. */
     interface Visitor {
-        /**
-         * Whether the walk ends before this batch, which is a marker or part of a transaction;
-         * otherwise it is shown if that was committed.
-         */
-        default boolean endsAtTransaction() {
-            return false;
-        }
-
-        /** Whether records of this batch are worth a look; otherwise they are passed over. */
-        default boolean wants(ByteBuf batch, int index) {
-            return true;
+        /** What becomes of the batch at {@code index}. */
+        default Verdict meets(Source source, ByteBuf batch, int index) {
+            return source.messages.holds(batch, index) ? Verdict.SHOW : Verdict.PASS;
         }
 
         /**
@@ -159,16 +159,11 @@ final class BatchWalk {
         if (end <= first(from, choice)) {
             return -1;
         }
-        if (MessageBatches.special(bytes, index)) {
-            if (visitor.endsAtTransaction()) {
-                return Math.max(from, BatchFormat.baseOffset(bytes, index));
-            }
-            if (!source.messages.holds(bytes, index)) {
-                return -1;
-            }
-        }
-        if (!visitor.wants(bytes, index)) {
-            return -1;
+        Verdict verdict = visitor.meets(source, bytes, index);
+        if (verdict != Verdict.SHOW) {
+            return verdict == Verdict.PASS
+                    ? -1
+                    : Math.max(from, BatchFormat.baseOffset(bytes, index));
         }
         boolean believed = BatchFormat.brokerBuilt(bytes, index);
         if (BatchFormat.compression(bytes, index) == 0) {

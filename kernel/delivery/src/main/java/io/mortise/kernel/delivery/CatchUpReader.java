@@ -3,10 +3,12 @@
 
 package io.mortise.kernel.delivery;
 
+import io.mortise.kernel.delivery.BatchWalk.Verdict;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.postings.Selection;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition.Visibility;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +18,9 @@ import java.util.Set;
 
 /**
  * One session's own place in one partition while it does not keep up with the feed: reads the log
- * in bounded steps and holds no memory between them. Once it reaches the feed's place the session
- * is live again; the feed's and this reader's messages are never the same. What {@link Postings}
- * say that nobody wants it passes over. Used on the loop.
+ * in {@link CommitOrder}, in bounded steps, and holds no memory between them. Once it reaches the
+ * feed's place the session is live again; the feed's and this reader's messages are never the same.
+ * What {@link Postings} say that nobody wants it passes over. Used on the loop.
  */
 public final class CatchUpReader implements LogCursor.Reader {
     /** What became of an offer. */
@@ -59,6 +61,8 @@ public final class CatchUpReader implements LogCursor.Reader {
     private final BatchWalk.Bookmark bookmark = new BatchWalk.Bookmark();
     private final ArrayDeque<Reservation> reserved = new ArrayDeque<>(0);
     private final BatchWalk.Choice wantedOnly = this::nextWanted;
+    private final BatchWalk.Visitor visible = new Visible();
+    private final CommitOrder order;
     private Set<Long> finished = Set.of();
 
     /** What it looks for; null: it reads everything. */
@@ -69,9 +73,7 @@ public final class CatchUpReader implements LogCursor.Reader {
     /** Where it asked the postings for more last. */
     private long askedAt = -1;
 
-    private long next;
     private long qos0Next;
-    private long reservedTo;
     private long limit;
     private int looked;
     private boolean lookingAhead;
@@ -82,18 +84,30 @@ public final class CatchUpReader implements LogCursor.Reader {
     private boolean ended;
 
     /**
-     * @param next first record that is not yet done with
+     * @param from what is done with
      * @param qos0Next QoS 0 messages below it were delivered ahead, or missed
      */
-    public CatchUpReader(Taker taker, Feed feed, long next, long qos0Next) {
+    public CatchUpReader(Taker taker, Feed feed, LogPosition from, long qos0Next) {
+        this(taker, feed, new CommitOrder(from), qos0Next);
+    }
+
+    private CatchUpReader(Taker taker, Feed feed, CommitOrder order, long qos0Next) {
         this.taker = taker;
         this.feed = feed;
         this.cursor =
-                new LogCursor(feed.owner().reader(), feed.partition(), Visibility.STABLE, this);
+                new LogCursor(feed.owner().reader(), feed.partition(), Visibility.COMMITTED, this);
         this.cuts = new CutWatch(feed.partition());
-        this.next = next;
+        this.order = order;
         this.qos0Next = qos0Next;
-        this.reservedTo = next;
+    }
+
+    /**
+     * For one that cannot take what the feed is offering at this moment.
+     *
+     * @param from before that record; the feed's own position if it is offered early
+     */
+    public static CatchUpReader leaving(Taker taker, Feed feed, LogPosition from, long qos0Next) {
+        return new CatchUpReader(taker, feed, feed.fork(from), qos0Next);
     }
 
     /** Whose place in the log it competes with. */
@@ -101,9 +115,14 @@ public final class CatchUpReader implements LogCursor.Reader {
         return feed;
     }
 
-    /** First record that is not yet done with. */
+    /** All that became visible below is done with. */
     public long next() {
-        return next;
+        return order.offset();
+    }
+
+    /** What is done with: {@link #next}, and perhaps a part of a transaction there. */
+    public LogPosition position() {
+        return order.position();
     }
 
     /** QoS 0 messages below it were delivered ahead, or missed. */
@@ -129,7 +148,8 @@ public final class CatchUpReader implements LogCursor.Reader {
 
     /** Whether the session may be fed live again. */
     public boolean caughtUp() {
-        boolean level = next == feed.committed() && reserved.isEmpty() && !reading();
+        boolean level =
+                next() == feed.committed() && !awaitsFeed() && reserved.isEmpty() && !reading();
         return feed.closed() || level && (taker.keepsPosition() || qos0Next >= feed.sequenced());
     }
 
@@ -143,11 +163,20 @@ public final class CatchUpReader implements LogCursor.Reader {
             return false;
         }
         followCut();
-        cursor.passOverGone(next);
-        if (next < feed.committed()) {
+        cursor.passOverGone(order.next());
+        if (next() < feed.committed()) {
             return visibleStep();
         }
-        return next == feed.committed() && !taker.keepsPosition() && aheadStep();
+        if (awaitsFeed()) {
+            feed.awaitChange(this, feed.visibleEnd());
+            return false;
+        }
+        return next() == feed.committed() && !taker.keepsPosition() && aheadStep();
+    }
+
+    /** Nobody joins the feed in the middle of a transaction: it reads that one behind the feed. */
+    private boolean awaitsFeed() {
+        return order.inTransaction() || next() == feed.committed() && feed.inTransaction();
     }
 
     private boolean reading() {
@@ -157,10 +186,9 @@ public final class CatchUpReader implements LogCursor.Reader {
     /** Neither retention nor damage waits for sessions. */
     @Override
     public void lost(long from, long to) {
-        long end = Math.min(to, feed.committed()); // the feed itself passes over the rest
-        if (end > next) {
-            taker.overtaken(end - next);
-            next = end;
+        long lost = order.lose(Math.min(to, feed.committed())); // the feed passes over the rest
+        if (lost > 0) {
+            taker.overtaken(lost);
         }
     }
 
@@ -174,29 +202,29 @@ public final class CatchUpReader implements LogCursor.Reader {
     /** It may have begun at an end that was not durable. */
     private void followCut() {
         long end = cuts.cut();
-        next = Math.min(next, end);
+        order.cut(end);
         qos0Next = Math.min(qos0Next, end);
     }
 
     private boolean visibleStep() {
         long end = feed.visibleEnd();
-        if (next >= end) {
-            feed.awaitVisible(this, end);
+        if (next() >= end) {
+            feed.awaitChange(this, end);
             return false;
         }
-        int bytes = LogReader.STEP_BYTES;
-        if (select()) {
-            long before = next;
-            next = nextWanted(next);
-            if (next == feed.committed()) {
-                return next > before;
+        int bytes = order.beginRead();
+        if (select() && !order.inTransaction()) {
+            long before = next();
+            order.doneBelow(nextWanted(before));
+            if (next() == feed.committed()) {
+                return next() > before;
             }
             if (findOut()) {
                 return false;
             }
-            bytes = LogReader.stepBytes(next, nextWanted(next + 1), bytes);
+            bytes = LogReader.stepBytes(next(), nextWanted(next() + 1), bytes);
         }
-        FetchedBatches batches = cursor.read(next, bytes);
+        FetchedBatches batches = cursor.read(order.next(), bytes);
         return batches != null && show(batches);
     }
 
@@ -207,6 +235,9 @@ public final class CatchUpReader implements LogCursor.Reader {
             return false;
         }
         if (interest.version() != selectedAt) {
+            if (selection != null) {
+                order.forgetPassed(); // it has seen only what other filters matched
+            }
             selectedAt = interest.version();
             selection = interest.in(feed, postings());
         } else if (selection != null) {
@@ -229,6 +260,7 @@ public final class CatchUpReader implements LogCursor.Reader {
      */
     private boolean findOut() {
         Selection known = selection;
+        long next = next();
         boolean pays =
                 known != null
                         && next != askedAt // that came to nothing
@@ -254,32 +286,31 @@ public final class CatchUpReader implements LogCursor.Reader {
     }
 
     private boolean show(FetchedBatches batches) {
-        long before = next;
+        LogPosition before = position();
         try (batches) {
             limit = feed.committed();
             lookingAhead = false;
             looked = 0;
-            long end = Math.min(batches.nextOffset(), limit);
-            long stopped = walk(batches, before);
-            if (!lookingAhead && stopped >= end) {
-                next = Math.max(next, end);
-            }
+            long end;
+            do {
+                end = Math.min(walk(batches), limit);
+            } while (!lookingAhead && order.walked(batches, end));
             postings().looked(looked);
         }
-        return next > before;
+        return !position().equals(before);
     }
 
-    private long walk(FetchedBatches batches, long from) {
+    private long walk(FetchedBatches batches) {
         return feed.owner()
                 .walk()
                 .walk(
                         batches,
                         feed.source(),
-                        from,
+                        order.next(),
                         feed.owner().nowMillis(),
                         reserved.isEmpty() ? bookmark : null,
-                        selection == null ? null : wantedOnly,
-                        this::visitVisible);
+                        selection == null || order.inTransaction() ? null : wantedOnly,
+                        visible);
     }
 
     @Override
@@ -305,16 +336,19 @@ public final class CatchUpReader implements LogCursor.Reader {
         Target target = wanted(record);
         if (lookingAhead) {
             return target == null
-                    || record.offset() < reservedTo
+                    || record.offset() <= reserved.getLast().offset()
                     || taker.reserve(this, record, target);
         }
         Outcome outcome = target == null ? Outcome.DONE : taker.take(this, record, target);
         switch (outcome) {
-            case DONE -> next = record.offset() + 1;
+            case DONE -> order.doneBelow(record.offset() + 1);
             case WAIT -> {
                 return false;
             }
-            case RESERVED -> lookingAhead = true;
+            case RESERVED -> {
+                order.doneBelow(record.offset());
+                lookingAhead = true;
+            }
         }
         return true;
     }
@@ -322,11 +356,10 @@ public final class CatchUpReader implements LogCursor.Reader {
     /** Notes that {@code record} has a reservation. */
     public void reserve(RecordView record, Reservation reservation) {
         reserved.add(reservation);
-        reservedTo = record.offset() + 1;
     }
 
     private @Nullable Target wanted(RecordView record) {
-        boolean handedOut = record.publishedQos() == 0 && record.offset() < qos0Next;
+        boolean handedOut = record.publishedQos() == 0 && record.visibleAt() < qos0Next;
         boolean over = record.expired() && !taker.judgesLifetimes();
         if (handedOut || over || finished.contains(record.offset())) {
             return null;
@@ -336,7 +369,7 @@ public final class CatchUpReader implements LogCursor.Reader {
     }
 
     private boolean aheadStep() {
-        long from = Math.max(next, qos0Next);
+        long from = Math.max(next(), qos0Next);
         long end = feed.sequenced();
         if (from >= end) {
             qos0Next = from;
@@ -377,5 +410,19 @@ public final class CatchUpReader implements LogCursor.Reader {
         }
         Target target = wanted(record);
         return target == null || taker.take(this, record, target) == Outcome.DONE;
+    }
+
+    /** Sees what the feed has offered already. */
+    private final class Visible implements BatchWalk.Visitor {
+        @Override
+        public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
+            return order.meets(batch, index, limit);
+        }
+
+        @Override
+        public boolean visit(RecordView record) {
+            order.label(record);
+            return visitVisible(record);
+        }
     }
 }

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.delivery;
 
+import io.mortise.kernel.delivery.BatchWalk.Verdict;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.FetchedBatches;
@@ -15,9 +16,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * One partition's way to the live subscribers of one loop: what is visible goes to all of them, and
- * QoS 0 messages go ahead to those that keep no position. Woken once per advance, decodes once for
- * all. Used on that loop.
+ * One partition's way to the live subscribers of one loop: what is visible goes to all of them, in
+ * {@link CommitOrder}, and QoS 0 messages go ahead to those that keep no position. Woken once per
+ * advance, decodes once for all. Used on that loop.
  */
 public final class Feed implements Runnable, LogCursor.Reader {
     private static final int RUN_BYTES = 512 * 1024;
@@ -30,10 +31,10 @@ public final class Feed implements Runnable, LogCursor.Reader {
     private final LogCursor cursor;
     private final CutWatch cuts;
     private final Registration advances;
-    private final BatchWalk.Visitor visible = this::visitVisible;
+    private final BatchWalk.Visitor visible = new Visible();
     private final BatchWalk.Visitor ahead = new Ahead();
+    private final CommitOrder order;
 
-    private long committed;
     private long sequenced;
 
     /** What lies between these was QoS 0 alone and handed out: nothing is left to do there. */
@@ -41,11 +42,20 @@ public final class Feed implements Runnable, LogCursor.Reader {
 
     private long doneTo;
 
-    /** Readers that came to the end of what is visible, where the feed began behind it. */
+    /** Readers that cannot go on before the feed does, or before more is visible. */
     private Set<CatchUpReader> waiting = Set.of();
 
-    /** Where that end was. */
+    // Where the feed was then, and where what is visible ended.
     private long waitingAt;
+    private long waitingEnd;
+
+    /** No transaction that is still to be offered has records below. */
+    private long neededFrom;
+
+    /** The same once the feed has come to {@link #stableUntil}. */
+    private long stableFrom;
+
+    private long stableUntil;
 
     private boolean onlyQos0;
     private boolean scheduled;
@@ -57,9 +67,9 @@ public final class Feed implements Runnable, LogCursor.Reader {
         this.partition = partition;
         this.key = PartitionKey.of(partition);
         this.source = new BatchWalk.Source(partition);
-        this.cursor = new LogCursor(owner.reader(), partition, Visibility.STABLE, this);
+        this.cursor = new LogCursor(owner.reader(), partition, Visibility.COMMITTED, this);
         this.cuts = new CutWatch(partition);
-        this.committed = from;
+        this.order = new CommitOrder(LogPosition.at(from));
         this.sequenced = from;
         this.advances = partition.onAdvance(owner.sees(), owner.turn().loop(), moved -> advanced());
         schedule();
@@ -84,17 +94,47 @@ public final class Feed implements Runnable, LogCursor.Reader {
         return source;
     }
 
-    /** Everything below was offered to every live subscriber. */
+    /** Everything that became visible below was offered to every live subscriber. */
     public long committed() {
-        return committed;
+        return order.offset();
+    }
+
+    /** How far it has come: to {@link #committed}, and perhaps into a transaction there. */
+    public LogPosition position() {
+        return order.position();
+    }
+
+    /** Whether it has offered a part of the transaction whose marker is at {@link #committed}. */
+    public boolean inTransaction() {
+        return order.inTransaction();
+    }
+
+    /** For a reader that stays at the record which is being offered. */
+    CommitOrder fork(LogPosition offered) {
+        return order.fork(offered);
+    }
+
+    /**
+     * Nothing that is still to be offered lies below, transactions that are open included. Of a
+     * feed that lags, this moves from one call to the next.
+     */
+    public long neededFrom() {
+        long stable = partition.lastStableOffset(); // first: what ends meanwhile is below the end
+        long end = cursor.end();
+        if (committed() >= Math.min(end, stableUntil)) {
+            neededFrom = committed() >= end ? stable : stableFrom;
+            stableFrom = stable;
+            stableUntil = end;
+        }
+        return Math.min(neededFrom, committed());
     }
 
     /** QoS 0 messages below were offered to live subscribers that keep no position. */
     public long sequenced() {
-        return Math.max(committed, sequenced);
+        return Math.max(committed(), sequenced);
     }
 
-    /** What lies below can be offered: it is durable, and no transaction is open there. */
+    /** What becomes visible below can be offered: it is durable. */
     public long visibleEnd() {
         return cursor.end();
     }
@@ -135,34 +175,40 @@ public final class Feed implements Runnable, LogCursor.Reader {
             return;
         }
         followCut();
-        if (!waiting.isEmpty() && cursor.end() != waitingAt) {
-            Set<CatchUpReader> woken = waiting;
-            waiting = Set.of();
-            woken.forEach(CatchUpReader::goOn);
-        }
         owner.beginRun();
         int budget = deliverVisible(RUN_BYTES);
-        if (!cursor.reading() && budget > 0 && owner.sees() == Visibility.SEQUENCED) {
+        boolean level = !cursor.reading() && budget > 0 && !order.back();
+        if (level && owner.sees() == Visibility.SEQUENCED) {
             budget = deliverAhead(budget);
         }
         owner.endRun();
+        wakeReaders();
         if (!cursor.reading() && budget <= 0) {
             schedule();
         }
     }
 
-    /** Has {@code reader} go on when what is visible does not end at {@code end} any more. */
-    void awaitVisible(CatchUpReader reader, long end) {
+    /** Has {@code reader} go on when the feed has moved, or what is visible ends elsewhere. */
+    void awaitChange(CatchUpReader reader, long visibleEnd) {
         if (waiting.isEmpty()) {
             waiting = new LinkedHashSet<>();
-            waitingAt = end;
+            waitingAt = committed();
+            waitingEnd = visibleEnd;
         }
         waiting.add(reader);
     }
 
+    private void wakeReaders() {
+        if (!waiting.isEmpty() && (committed() != waitingAt || cursor.end() != waitingEnd)) {
+            Set<CatchUpReader> woken = waiting;
+            waiting = Set.of();
+            woken.forEach(CatchUpReader::goOn);
+        }
+    }
+
     private void followCut() {
         long end = cuts.cut();
-        committed = Math.min(committed, end);
+        order.cut(end);
         sequenced = Math.min(sequenced, end);
         doneTo = Math.min(doneTo, end);
     }
@@ -171,9 +217,9 @@ public final class Feed implements Runnable, LogCursor.Reader {
         int budget = runBytes;
         long end = cursor.end();
         skipDone(end);
-        cursor.passOverGone(committed);
-        while (committed < end && budget > 0) {
-            FetchedBatches batches = cursor.read(committed, LogReader.STEP_BYTES);
+        cursor.passOverGone(order.next());
+        while (committed() < end && budget > 0) {
+            FetchedBatches batches = cursor.read(order.next(), order.beginRead());
             if (batches == null) {
                 return budget;
             }
@@ -187,8 +233,8 @@ public final class Feed implements Runnable, LogCursor.Reader {
     }
 
     private void skipDone(long end) {
-        if (committed >= doneFrom && committed < doneTo && !owner.anyKeepsPosition()) {
-            committed = Math.max(committed, Math.min(end, doneTo));
+        if (committed() >= doneFrom && committed() < doneTo && !owner.anyKeepsPosition()) {
+            order.doneBelow(Math.min(end, doneTo));
         }
     }
 
@@ -200,7 +246,10 @@ public final class Feed implements Runnable, LogCursor.Reader {
             if (batches.sizeInBytes() == 0) {
                 return false;
             }
-            committed = owner.walk().walk(batches, source, committed, owner.nowMillis(), visible);
+            long end;
+            do {
+                end = owner.walk().walk(batches, source, order.next(), owner.nowMillis(), visible);
+            } while (order.walked(batches, end));
             return true;
         }
     }
@@ -215,8 +264,7 @@ public final class Feed implements Runnable, LogCursor.Reader {
 
     @Override
     public void lost(long from, long to) {
-        committed = Math.max(committed, to);
-        owner.lost(this, to - from);
+        owner.lost(this, order.lose(to));
     }
 
     @Override
@@ -224,21 +272,10 @@ public final class Feed implements Runnable, LogCursor.Reader {
         schedule();
     }
 
-    private boolean visitVisible(RecordView record) {
-        boolean handedOut = record.publishedQos() == 0 && record.offset() < sequenced;
-        Match match = owner.match(record);
-        for (Target target : match.targets()) {
-            if (target.allowed() && !(handedOut && !target.subscriber().keepsPosition())) {
-                offer(record, target, false);
-            }
-        }
-        return true;
-    }
-
     private int deliverAhead(int runBytes) {
         int budget = runBytes;
         long end = partition.logEndOffset();
-        sequenced = Math.min(Math.max(sequenced, committed), Math.max(end, committed));
+        sequenced = Math.min(sequenced(), Math.max(end, committed()));
         while (sequenced < end && budget > 0) {
             FetchedBatches batches =
                     owner.reader()
@@ -266,7 +303,7 @@ public final class Feed implements Runnable, LogCursor.Reader {
     }
 
     private void done(long from, long to) {
-        if (from != doneTo || doneTo <= committed) {
+        if (from != doneTo || doneTo <= committed()) {
             doneFrom = from;
         }
         doneTo = to;
@@ -283,18 +320,37 @@ public final class Feed implements Runnable, LogCursor.Reader {
         }
     }
 
-    /** Sees what may not be visible yet: only QoS 0 of the broker's own batches is of interest. */
-    private final class Ahead implements BatchWalk.Visitor {
+    /** Sees what is visible. */
+    private final class Visible implements BatchWalk.Visitor {
         @Override
-        public boolean endsAtTransaction() {
-            return true;
+        public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
+            return order.meets(batch, index, Long.MAX_VALUE);
         }
 
         @Override
-        public boolean wants(ByteBuf batch, int index) {
+        public boolean visit(RecordView record) {
+            order.label(record);
+            boolean handedOut = record.publishedQos() == 0 && record.visibleAt() < sequenced;
+            Match match = owner.match(record);
+            for (Target target : match.targets()) {
+                if (target.allowed() && !(handedOut && !target.subscriber().keepsPosition())) {
+                    offer(record, target, false);
+                }
+            }
+            return true;
+        }
+    }
+
+    /** Sees what may not be visible yet: only QoS 0 of the broker's own batches is of interest. */
+    private final class Ahead implements BatchWalk.Visitor {
+        @Override
+        public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
+            if (MessageBatches.special(batch, index)) {
+                return Verdict.STOP;
+            }
             boolean mayHoldQos0 = BatchFormat.brokerBuilt(batch, index);
             onlyQos0 &= mayHoldQos0;
-            return mayHoldQos0;
+            return mayHoldQos0 ? Verdict.SHOW : Verdict.PASS;
         }
 
         @Override

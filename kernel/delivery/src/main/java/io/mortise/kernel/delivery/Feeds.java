@@ -250,13 +250,11 @@ public final class Feeds implements Topics.TopicListener {
     }
 
     /**
-     * Where a subscription begins that is made now: at the log's end, or at the first transaction
-     * that is open, as that is published when it commits.
+     * Where a subscription begins that is made now. It gets the transactions that are open there:
+     * they are published when they commit.
      */
     public static long subscriptionStart(Partition partition) {
-        long durable = partition.highWatermark();
-        long stable = partition.lastStableOffset();
-        return stable < durable ? stable : partition.logEndOffset();
+        return partition.logEndOffset();
     }
 
     /**

@@ -34,7 +34,7 @@ public final class MessageBatches {
         return (BatchFormat.attributes(bytes, index) & SPECIAL) != 0;
     }
 
-    /** Begins with what was read, up to the last stable offset at most. */
+    /** Begins with what was read. A transaction that is open counts as committed. */
     public void begin(FetchedBatches read) {
         end = read.nextOffset();
         cleanFrom = Long.MAX_VALUE;

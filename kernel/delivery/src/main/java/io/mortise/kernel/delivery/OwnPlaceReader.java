@@ -9,7 +9,10 @@ import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
 
-/** Shows all messages of one partition to one listener, from an offset on. Used on the loop. */
+/**
+ * Shows all messages of one partition to one listener, from an offset on and in the order of their
+ * offsets: it waits at a transaction that is open. Used on the loop.
+ */
 final class OwnPlaceReader implements MessageReader, PickingReader.Picker {
     private final DeliveryLoop owner;
     private final Messages.Listener listener;
@@ -35,7 +38,7 @@ final class OwnPlaceReader implements MessageReader, PickingReader.Picker {
         this.next = offset;
         this.listener = listener;
         this.ended = ended;
-        this.reader = new PickingReader(owner, partition, this);
+        this.reader = new PickingReader(owner, partition, Visibility.STABLE, this);
         this.moves = partition.onAdvance(Visibility.COMMITTED, owner.turn().loop(), _ -> goOn());
         goOn();
     }

@@ -51,12 +51,16 @@ public final class PickingReader implements LogCursor.Reader {
     private long limit;
     private boolean refused;
 
-    /** Reads {@code partition} on the loop of {@code owner}. */
+    /** Reads records of {@code partition} that a feed has offered, on the loop of {@code owner}. */
     public PickingReader(DeliveryLoop owner, Partition partition, Picker picker) {
+        this(owner, partition, Visibility.COMMITTED, picker);
+    }
+
+    PickingReader(DeliveryLoop owner, Partition partition, Visibility sees, Picker picker) {
         this.owner = owner;
         this.picker = picker;
         this.source = new BatchWalk.Source(partition);
-        this.cursor = new LogCursor(owner.reader(), partition, Visibility.STABLE, this);
+        this.cursor = new LogCursor(owner.reader(), partition, sees, this);
     }
 
     /** One past the last offset that can be wanted. */

@@ -49,6 +49,7 @@ public final class RecordView implements StoredMessage {
 
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
     private long offset;
+    private long visibleAt;
     private long timestampMillis;
     private int keyIndex;
     private int keyLength;
@@ -79,6 +80,7 @@ public final class RecordView implements StoredMessage {
         clear();
         buffer = cursor.buffer();
         offset = cursor.offset();
+        visibleAt = offset;
         timestampMillis = cursor.timestampMillis();
         keyIndex = cursor.keyIndex();
         keyLength = cursor.keyLength();
@@ -105,6 +107,7 @@ public final class RecordView implements StoredMessage {
         }
         load(cursor, SingleMessage.NO_TOPIC, true, true, now);
         offset = -1;
+        visibleAt = offset;
     }
 
     /**
@@ -116,6 +119,7 @@ public final class RecordView implements StoredMessage {
         clear();
         buffer = Unpooled.wrappedBuffer(copy.bytes);
         offset = copy.offset;
+        visibleAt = offset;
         timestampMillis = copy.timestampMillis;
         keyIndex = 0;
         keyLength = copy.keyLength;
@@ -215,6 +219,23 @@ public final class RecordView implements StoredMessage {
     @Override
     public long offset() {
         return offset;
+    }
+
+    /**
+     * Where in the log it became visible: at its own offset, or at its transaction's commit marker.
+     * Known of what a {@link Feed} or a {@link CatchUpReader} shows.
+     */
+    public long visibleAt() {
+        return visibleAt;
+    }
+
+    void committedAt(long marker) {
+        visibleAt = marker;
+    }
+
+    /** The position of a reader that is to get it next. */
+    public LogPosition position() {
+        return LogPosition.before(offset, visibleAt);
     }
 
     /** Quality of service that it was published at. */

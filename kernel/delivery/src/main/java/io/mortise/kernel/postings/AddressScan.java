@@ -52,9 +52,17 @@ final class AddressScan {
             while (index < bytes.writerIndex()) {
                 if (!BatchFormat.control(bytes, index)) {
                     batch(bytes, index, from, end, builder);
+                } else {
+                    marker(BatchFormat.baseOffset(bytes, index), from, end, builder);
                 }
                 index += BatchFormat.sizeBytes(bytes, index);
             }
+        }
+    }
+
+    private static void marker(long offset, long from, long end, BlockBuilder builder) {
+        if (offset >= from && offset < end) {
+            builder.addMarker(offset);
         }
     }
 

@@ -41,6 +41,17 @@ final class BlockBuilder {
 
     /** Adds a record behind all others; its address is borrowed. */
     void add(long offset, byte[] address, int length) {
+        Fingerprint.of(address, length, hashes);
+        add(offset);
+    }
+
+    /** Adds the marker of a transaction behind all others: see {@link Query#MARKERS}. */
+    void addMarker(long offset) {
+        Arrays.fill(hashes, Fingerprint.NONE);
+        add(offset);
+    }
+
+    private void add(long offset) {
         int place = (int) (offset - from);
         if (count == columns[0].length) {
             grow();
@@ -51,7 +62,6 @@ final class BlockBuilder {
         if (places != null) {
             places[count] = (char) place;
         }
-        Fingerprint.of(address, length, hashes);
         for (int i = 0; i < columns.length; i++) {
             columns[i][count] = hashes[i];
         }

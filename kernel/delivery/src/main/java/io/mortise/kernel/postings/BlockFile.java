@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
  */
 final class BlockFile {
     private static final int MAGIC = 0x4D50424B;
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
     private static final int HEADER_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES + 1;
 
     private final SmallFile file;

@@ -134,8 +134,9 @@ public final class Postings implements AutoCloseable {
         if (filters.size() > MOST_FILTERS) {
             return null;
         }
-        Query[] queries = new Query[filters.size()];
-        for (int i = 0; i < queries.length; i++) {
+        Query[] queries = new Query[filters.size() + 1];
+        queries[filters.size()] = Query.MARKERS;
+        for (int i = 0; i < filters.size(); i++) {
             Query query = Query.of(filters.get(i));
             if (query == null) {
                 return null;

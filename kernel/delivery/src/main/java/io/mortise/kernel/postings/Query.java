@@ -9,16 +9,28 @@ import io.mortise.spi.broker.AddressFilter;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
 import java.util.List;
 
 /** What a filter says of the {@link Fingerprint}s that it may match. */
 final class Query {
+    /**
+     * Finds the markers of transactions, whose hashes are all {@link Fingerprint#NONE}. Every
+     * reader has to see them: a transaction's records are delivered at its marker.
+     */
+    static final Query MARKERS = new Query();
+
     private static final int ANY = -1;
 
     private final int[] hashes = new int[Fingerprint.HASHES];
 
     /** The hash that says most. */
     private final int sharpest;
+
+    private Query() {
+        Arrays.fill(hashes, Fingerprint.NONE);
+        sharpest = Fingerprint.WHOLE;
+    }
 
     private Query(List<String> levels, boolean exact, AddressFilter filter) {
         boolean open = levels.getLast().equals("#");

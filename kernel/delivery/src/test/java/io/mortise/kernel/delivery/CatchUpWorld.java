@@ -138,7 +138,7 @@ final class CatchUpWorld {
             filters.forEach(this::subscribe);
             List<Feed> feeds = new ArrayList<>();
             home.feeds().addMatching(new AddressFilter("t/#"), feeds);
-            reader = new CatchUpReader(this, feeds.getFirst(), from, 0);
+            reader = new CatchUpReader(this, feeds.getFirst(), LogPosition.at(from), 0);
             goOn();
         }
 

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.BatchRewriter;
 import io.mortise.kernel.record.RecordCursor;
+import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -72,9 +73,13 @@ public final class MemoryPartition implements Partition {
     /** Runs when a batch can be read, but who appended it does not know yet. */
     public Runnable appended = () -> {};
 
+    /** Of all batches that were read, and as often as they were. */
+    long readBytes;
+
     public boolean full;
     public boolean cold;
     public long forceNanos = 1_000_000;
+    public long readNanos = 100_000;
 
     private final List<Hold> holds = new ArrayList<>();
 
@@ -368,6 +373,45 @@ public final class MemoryPartition implements Partition {
         return placement.placed(base, end, -1, epoch);
     }
 
+    @Override
+    public AppendResult endTransaction(
+            TransactionEnd ending,
+            int expectedLeaderEpoch,
+            AckLevel level,
+            Executor executor,
+            @Nullable AppendCallback callback) {
+        long producerId = ending.producerId();
+        ByteBuf marker =
+                new TransactionMarker(producerId, ending.producerEpoch(), ending.commit(), 0)
+                        .batch(1);
+        if (ending.commit()) {
+            TransactionMarker.stampFirstOffset(marker, open(end).getOrDefault(producerId, -1L));
+        }
+        return append(marker, expectedLeaderEpoch, Origin.BROKER, level, executor, callback);
+    }
+
+    /** Where the transactions began that have no marker below an offset, by producer. */
+    private Map<Long, Long> open(long below) {
+        Map<Long, Long> open = new HashMap<>();
+        for (byte[] batch : batches) {
+            ByteBuf bytes = Unpooled.wrappedBuffer(batch);
+            if (BatchFormat.transactional(bytes, 0) && base(batch) < below) {
+                if (BatchFormat.control(bytes, 0)) {
+                    open.remove(BatchFormat.producerId(bytes, 0));
+                } else {
+                    open.putIfAbsent(BatchFormat.producerId(bytes, 0), base(batch));
+                }
+            }
+        }
+        return open;
+    }
+
+    /** Reads with {@code STABLE} do not stop there, and nothing tells what was aborted. */
+    @Override
+    public long lastStableOffset() {
+        return open(durable).values().stream().reduce(durable, Math::min);
+    }
+
     private void force(int number) {
         if (number != forces) {
             return; // the write failed meanwhile
@@ -421,6 +465,7 @@ public final class MemoryPartition implements Partition {
                 break;
             }
         }
+        readBytes += size;
         return new Slice(base, next, size, List.copyOf(parts));
     }
 
@@ -445,7 +490,7 @@ public final class MemoryPartition implements Partition {
                             refusal == null ? slice(offset, maxBytes, visibility) : null;
                     executor.execute(() -> callback.completed(batches, refusal));
                 },
-                100_000);
+                readNanos);
     }
 
     private @Nullable Refusal readRefusal(long offset) {

@@ -80,6 +80,11 @@ final class LogState {
                                 != 0);
     }
 
+    /** Where a producer's open transaction began; {@link ProducerState#NONE_OPEN} without one. */
+    long openFrom(long producerId) {
+        return known.producers().openFrom(producerId);
+    }
+
     /** The earlier batch, after the verdict DUPLICATE. */
     DuplicateBatch duplicate() {
         return known.producers().duplicate();

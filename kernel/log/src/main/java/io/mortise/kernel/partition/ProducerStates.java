@@ -76,6 +76,12 @@ final class ProducerStates {
                         marker.producerEpoch(), marker.coordinatorEpoch(), transactionVersion);
     }
 
+    /** Where a producer's open transaction began; {@link ProducerState#NONE_OPEN} without one. */
+    long openFrom(long producerId) {
+        ProducerState state = producers.get(producerId);
+        return state == null ? ProducerState.NONE_OPEN : state.openFrom();
+    }
+
     /** The earlier batch, after the verdict DUPLICATE; valid until the next call. */
     DuplicateBatch duplicate() {
         return duplicate;

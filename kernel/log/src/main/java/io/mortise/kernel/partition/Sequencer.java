@@ -187,6 +187,10 @@ final class Sequencer {
         int epoch = status.leaderEpoch;
         long base = status.logEnd;
         long time = log.settings().logAppendTime() ? context.clock().wallMillis() : -1;
+        if (marker != null && marker.marker().commit()) {
+            TransactionMarker.stampFirstOffset(
+                    batches, status.state.openFrom(marker.marker().producerId()));
+        }
         chunk.memory.setBytes(first, batches, batches.readerIndex(), bytes);
         long next = stamp.stamp(chunk, first, first + bytes, base, epoch, time);
         if (marker != null) {

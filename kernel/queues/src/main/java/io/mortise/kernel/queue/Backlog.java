@@ -140,6 +140,7 @@ final class Backlog {
                 && progress.feed() != null
                 && !progress.behind()
                 && !progress.beforeStart(progress.feed().committed())
+                && !progress.position().inTransaction()
                 && active.inFlight().handed() <= progress.looked()
                 && !queue.idleMark().beyond(key, progress.looked());
     }

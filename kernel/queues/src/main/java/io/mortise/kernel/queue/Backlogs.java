@@ -141,11 +141,11 @@ final class Backlogs {
         resting.forEach(each -> visitor.place(each.key(), each.feed().committed()));
     }
 
-    /** Shows up to where those have looked that rest and may get messages. */
+    /** Shows from where on those need the log that rest and may get messages. */
     void eachResting(Visitor visitor) {
         for (IdlePartition each : resting) {
             if (queue.filters().mayMatchIn(each.feed().topic())) {
-                visitor.place(each.key(), each.feed().committed());
+                visitor.place(each.key(), each.feed().neededFrom());
             }
         }
     }

@@ -92,7 +92,7 @@ final class LaneRetention implements RetentionHold.Holder {
     static long unseen(Backlog backlog) {
         Feed feed = backlog.progress().feed();
         boolean follows = feed != null && backlog.queue().filters().mayMatchIn(feed.topic());
-        return follows ? backlog.progress().looked() : Long.MAX_VALUE;
+        return follows ? backlog.progress().neededFrom() : Long.MAX_VALUE;
     }
 
     private void hold(PartitionKey key, long offset) {

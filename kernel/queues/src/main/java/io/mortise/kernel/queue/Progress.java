@@ -6,6 +6,7 @@ package io.mortise.kernel.queue;
 import io.mortise.kernel.delivery.CatchUpReader;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.queue.StoredQueue.Place;
 import io.mortise.spi.broker.Partition;
 
@@ -24,8 +25,9 @@ final class Progress {
     /** What was acknowledged of that. */
     private Offsets doneBefore;
 
-    /** Where it stands without a feed. */
+    // Where it stands without a feed: a LogPosition.
     private long looked;
+    private long within;
 
     /** Nothing below is the queue's, though its feed may still offer it. */
     private long first;
@@ -33,6 +35,7 @@ final class Progress {
     Progress(QueueReader queue, Place from) {
         this.queue = queue;
         this.looked = from.looked;
+        this.within = from.within;
         this.doneBefore = from.done();
     }
 
@@ -43,9 +46,11 @@ final class Progress {
      */
     void follow(Feed opened, long from) {
         feed = opened;
+        within = from == looked ? within : LogPosition.OUTSIDE;
         looked = Math.max(from, 0);
-        if (looked < opened.committed()) {
-            behind = new CatchUpReader(queue, opened, looked, 0);
+        var position = new LogPosition(looked, within);
+        if (looked < opened.committed() || position.inTransaction()) {
+            behind = new CatchUpReader(queue, opened, position, 0);
         }
     }
 
@@ -55,6 +60,7 @@ final class Progress {
         behind = null;
         doneBefore = new Offsets();
         first = offset;
+        within = LogPosition.OUTSIDE;
         follow(opened, offset);
     }
 
@@ -71,6 +77,7 @@ final class Progress {
     /** The log was cut at {@code end}; returns where it reads on. */
     long cut(long end) {
         doneBefore.remove(end, Long.MAX_VALUE);
+        within = looked < end ? within : LogPosition.OUTSIDE;
         return Math.min(looked, end);
     }
 
@@ -94,7 +101,24 @@ final class Progress {
         return behind != null;
     }
 
-    /** Everything below was looked at. */
+    /** What was looked at: {@link #looked}, and perhaps a part of a transaction there. */
+    LogPosition position() {
+        if (behind != null) {
+            return behind.position();
+        }
+        if (feed == null) {
+            return new LogPosition(looked, within);
+        }
+        return beforeStart(feed.committed()) ? LogPosition.at(first) : feed.position();
+    }
+
+    /** Nothing that is still to be looked at lies below. */
+    long neededFrom() {
+        // Who is behind does not know how far back the transactions reach that it will come to.
+        return behind != null || feed == null ? 0 : feed.neededFrom();
+    }
+
+    /** Everything that became visible below was looked at. */
     long looked() {
         if (behind != null) {
             return behind.next();

@@ -5,6 +5,7 @@ package io.mortise.kernel.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.queue.StoredQueue.Place;
 import io.mortise.kernel.state.StateCodec;
@@ -46,6 +47,9 @@ final class QueueEvents implements StateCodec<QueueRecord> {
 
     /** All there is to say where nothing is left. */
     private static final byte IDLE = 4;
+
+    /** All there is to say, in the middle of a transaction. */
+    private static final byte WHOLE_WITHIN = 5;
 
     /** Of a queue's options: what is set, and what follows. */
     private static final byte ORDERED_BY_KEY = 1;
@@ -156,9 +160,14 @@ final class QueueEvents implements StateCodec<QueueRecord> {
     }
 
     private static void writeWhole(ByteBuf out, Backlog backlog) {
-        writePartition(out, backlog.key()).writeByte(WHOLE);
+        LogPosition position = backlog.progress().position();
+        if (position.inTransaction()) {
+            writePartition(out, backlog.key()).writeByte(WHOLE_WITHIN).writeLong(position.within());
+        } else {
+            writePartition(out, backlog.key()).writeByte(WHOLE);
+        }
         int before = out.writerIndex();
-        long looked = backlog.progress().looked();
+        long looked = position.offset();
         out.writeLong(looked).writeLong(backlog.active().inFlight().handed());
         writeLeft(out, backlog);
         backlog.progress().doneBefore().write(out);
@@ -255,7 +264,8 @@ final class QueueEvents implements StateCodec<QueueRecord> {
             PartitionKey partition = readPartition(in);
             byte how = in.readByte();
             switch (how) {
-                case WHOLE -> queue.places.put(partition, readPlace(in));
+                case WHOLE -> queue.places.put(partition, readPlace(LogPosition.OUTSIDE, in));
+                case WHOLE_WITHIN -> queue.places.put(partition, readPlace(in.readLong(), in));
                 case CHANGES ->
                         applyChanges(
                                 queue.places.computeIfAbsent(partition, any -> new Place()), in);
@@ -266,8 +276,9 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         }
     }
 
-    private static Place readPlace(ByteBuf in) {
+    private static Place readPlace(long within, ByteBuf in) {
         Place place = new Place();
+        place.within = within;
         place.looked = in.readLong();
         place.handed = in.readLong();
         place.readSets(in);

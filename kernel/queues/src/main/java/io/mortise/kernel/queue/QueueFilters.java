@@ -221,7 +221,7 @@ final class QueueFilters {
         String address = record.address().toString();
         for (Held each : filters) {
             ProgressBarrier growing = young.get(each);
-            boolean holds = growing == null || record.offset() >= growing.until(backlog);
+            boolean holds = growing == null || record.visibleAt() >= growing.until(backlog);
             if (holds
                     && FilterText.matches(each.addresses().text(), address)
                     && (each.selector == null || each.selector.selects(record.headers()))) {

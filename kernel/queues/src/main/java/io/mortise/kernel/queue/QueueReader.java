@@ -342,9 +342,7 @@ final class QueueReader implements CatchUpReader.Taker {
     public void offer(Feed feed, RecordView record, Target target, boolean early) {
         Backlog backlog = backlogs.get(feed.key());
         boolean wanted = backlog != null && !early && !backlog.progress().behind() && !ended;
-        if (wanted
-                && !backlog.progress().beforeStart(record.offset())
-                && filters.own(backlog, record)) {
+        if (wanted && isNew(backlog, record)) {
             intake().count(record);
             backlog.active().arrive(record, true);
             if (backlog.active().listed && dispatcher().consumers().room()) {
@@ -357,11 +355,18 @@ final class QueueReader implements CatchUpReader.Taker {
     public Outcome take(CatchUpReader reader, RecordView record, Target target) {
         Backlog backlog = backlogs.get(reader.feed().key());
         boolean wanted = backlog != null && !backlog.doneBefore(record.offset());
-        if (wanted && filters.own(backlog, record)) {
+        if (wanted && isNew(backlog, record)) {
             intake().count(record);
             backlog.active().arrive(record, false);
         }
         return Outcome.DONE;
+    }
+
+    /** A log that has lost its end may commit once more what a consumer has already. */
+    private boolean isNew(Backlog backlog, RecordView record) {
+        long offset = record.offset();
+        boolean again = record.visibleAt() != offset && backlog.active().inFlight().has(offset);
+        return !again && !backlog.progress().beforeStart(offset) && filters.own(backlog, record);
     }
 
     @Override

@@ -95,9 +95,11 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
             }
         }
         unread = Math.min(unread, end);
+        long open = log.lastStableOffset(); // a transaction there is still to come
+        long toCome = backlog.progress().beforeStart(open) ? unread : Math.min(open, unread);
         return new Position(
                 log.index(),
-                first < 0 ? unread : Math.min(first, unread),
+                first < 0 ? toCome : Math.min(first, toCome),
                 unsettled + end - unread,
                 end);
     }

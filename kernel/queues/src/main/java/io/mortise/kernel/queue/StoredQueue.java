@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.queue;
 
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSource;
@@ -23,8 +24,11 @@ final class StoredQueue {
 
     /** How the queue stands in one partition. */
     static final class Place {
-        /** Below, everything was looked at: what is left of it is known. */
+        /** Everything that became visible below was looked at: what is left of it is known. */
         long looked;
+
+        /** So was a part of the transaction there: see {@link LogPosition#within}. */
+        long within = LogPosition.OUTSIDE;
 
         /** Messages below may have been with a consumer. */
         long handed;
@@ -47,7 +51,6 @@ final class StoredQueue {
         void lookAsIdle(long offset) {
             idle = true;
             looked = offset;
-            handed = offset;
         }
 
         /** Messages below {@link #looked} that belong to the queue and are not acknowledged. */
@@ -56,7 +59,7 @@ final class StoredQueue {
             return left;
         }
 
-        /** Messages at or past it that are. */
+        /** Messages that are, and may still have to be looked at. */
         Offsets done() {
             done = done == null ? new Offsets() : done;
             return done;
@@ -69,11 +72,12 @@ final class StoredQueue {
         }
 
         void acknowledge(long offset) {
-            boolean died = dead != null && dead.remove(offset) > 0;
-            if (offset >= looked) {
+            if (dead != null) {
+                dead.remove(offset);
+            }
+            // What is not known to be left has come since: below, too, if a transaction held it.
+            if (left == null || !left.remove(offset)) {
                 done().add(offset);
-            } else if (!died && left != null) {
-                left.remove(offset);
             }
             if (!returns.isEmpty()) {
                 returns.remove(offset);

@@ -47,6 +47,9 @@ final class KnownMessage {
     /** A consumer had it, alive. */
     boolean delivered;
 
+    /** A consumer had it, dead or alive. */
+    boolean seen;
+
     int returns;
     boolean crashed;
 

@@ -62,6 +62,7 @@ final class ModelConsumer implements QueueListener {
         }
         lastTag = delivery.tag();
         known.with = this;
+        known.seen = true;
         known.belongs = true;
         has.put(delivery.tag(), known);
         got.add(known);

@@ -13,6 +13,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.delivery.MemoryPartition;
 import io.mortise.kernel.delivery.MemoryTopics;
+import io.mortise.kernel.delivery.ModelTransactions;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.queue.DeathReason;
@@ -23,6 +24,8 @@ import io.mortise.spi.queue.QueueOptions.Overflow;
 import io.mortise.spi.queue.QueueOptions.RetryDelay;
 import io.mortise.spi.record.Header;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +34,7 @@ import java.util.Random;
 import java.util.TreeSet;
 
 /** One queue, and a plain list of what it has to hold, under random operations from a seed. */
-final class QueueModel {
+final class QueueModel implements ModelTransactions.Outcome {
     private static final int STEPS = 400;
     private static final String[] TOPICS = {"a", "b", "late"};
 
@@ -76,6 +79,7 @@ final class QueueModel {
     private long latestMillis;
 
     private int published;
+    private @Nullable ModelTransactions transactions;
 
     QueueModel(long seed) {
         random = new Random(seed);
@@ -126,9 +130,48 @@ final class QueueModel {
         return any;
     }
 
+    /** Transactions are written to a partition of topic {@code a}, too. */
+    QueueModel withTransactions() {
+        var topic = world.topics.find(TenantId.DEFAULT, "a");
+        transactions = new ModelTransactions(random, () -> topic.partition(0), this);
+        return this;
+    }
+
+    /** Each batch has a key of its own: transactions come in another order than they began. */
+    private void transact(ModelTransactions producers) {
+        if (random.nextInt(3) == 0) {
+            producers.endOne();
+            return;
+        }
+        String key = "batch" + published;
+        long now = world.clock.wallMillis();
+        List<String> payloads = new ArrayList<>();
+        for (int i = random.nextInt(8); i >= 0; i--) {
+            var known = new KnownMessage("a/" + key, ++published, "m" + published, now, 0, -1, 0);
+            known.belongs = false;
+            all.put(known.payload, known);
+            payloads.add(known.payload);
+        }
+        producers.write(key, payloads, 1, now);
+    }
+
+    @Override
+    public void committing(List<String> payloads) {
+        payloads.forEach(it -> all.get(it).belongs = null);
+    }
+
+    @Override
+    public void committed(List<String> payloads) {
+        // Who had one before a crash may have acknowledged it: see KnownMessage.crash.
+        payloads.stream().map(all::get).filter(it -> !it.seen).forEach(it -> it.belongs = true);
+    }
+
     void run() {
         for (int i = 0; i < STEPS; i++) {
             step();
+            if (transactions != null && random.nextInt(3) == 0) {
+                transact(transactions);
+            }
         }
         finish();
     }

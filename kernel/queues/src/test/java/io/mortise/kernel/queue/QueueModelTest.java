@@ -11,8 +11,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * queue holds. A seed that fails is run alone with {@code -Dqueue.seed=N}.
  */
 class QueueModelTest {
+    /** Seeds from here on write transactions, too. */
+    private static final int WITH_TRANSACTIONS = 100_000;
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 101, 201, 301})
+    @ValueSource(ints = {1, 101, 201, 301, WITH_TRANSACTIONS, 2 * WITH_TRANSACTIONS})
     void agreesWithAPlainList(int first) {
         Long only = Long.getLong("queue.seed");
         for (long seed = first; seed < first + Integer.getInteger("queue.seeds", 25); seed++) {
@@ -24,7 +27,8 @@ class QueueModelTest {
 
     private static void run(long seed) {
         try {
-            new QueueModel(seed).run();
+            var model = new QueueModel(seed);
+            (seed < WITH_TRANSACTIONS ? model : model.withTransactions()).run();
         } catch (AssertionError | RuntimeException failed) {
             throw new AssertionError("seed " + seed + ": " + failed.getMessage(), failed);
         }

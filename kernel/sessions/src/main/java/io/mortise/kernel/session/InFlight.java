@@ -3,7 +3,9 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.RecordView;
 import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.spi.queue.QueueConsumer;
@@ -39,6 +41,10 @@ final class InFlight {
     private byte[] states = {};
     private byte[] qualities = {};
     private long[] offsets = {};
+
+    /** Where they became visible: see {@link RecordView#visibleAt}. */
+    private long[] visibleAt = {};
+
     private @Nullable PartitionKey[] partitions = {};
 
     /** Whose messages they are that belong to a group; its tag is in place of the offset. */
@@ -69,12 +75,14 @@ final class InFlight {
         return size - earlier >= window;
     }
 
-    /**
-     * Adds an entry under the next free identifier.
-     *
-     * @param partition null if it is from no log
-     */
-    int add(byte state, int qos, @Nullable PartitionKey partition, long offset) {
+    /** Adds a record of a log under the next free identifier. */
+    int add(byte state, int qos, PartitionKey partition, RecordView record) {
+        int id = add(state, qos, partition, record.offset());
+        visibleAt[find(id)] = record.visibleAt();
+        return id;
+    }
+
+    private int add(byte state, int qos, @Nullable PartitionKey partition, long offset) {
         int id = last;
         do {
             id = id == MAX_IDENTIFIER ? 1 : id + 1;
@@ -157,6 +165,7 @@ final class InFlight {
     void put(int id, Outbound sent) {
         byte state = (byte) (sent.state() | EARLIER);
         enter(id, state, sent.qos(), sent.partition(), sent.offset());
+        visibleAt[find(id)] = sent.place().offset();
         earlier++;
         noted(id);
         if (sent.retained() != null) {
@@ -174,6 +183,7 @@ final class InFlight {
         qualities[slot] = (byte) qos;
         partitions[slot] = partition;
         offsets[slot] = offset;
+        visibleAt[slot] = offset;
         size++;
     }
 
@@ -182,6 +192,7 @@ final class InFlight {
         byte[] oldStates = states;
         byte[] oldQualities = qualities;
         long[] oldOffsets = offsets;
+        long[] oldVisibleAt = visibleAt;
         @Nullable PartitionKey[] oldPartitions = partitions;
         @Nullable QueueConsumer[] oldGroups = groups;
         int length = Math.max(8, 2 * oldIds.length); // identifiers that fit stay apart
@@ -189,6 +200,7 @@ final class InFlight {
         states = new byte[length];
         qualities = new byte[length];
         offsets = new long[length];
+        visibleAt = new long[length];
         partitions = new @Nullable PartitionKey[length];
         groups = oldGroups == null ? null : new @Nullable QueueConsumer[length];
         for (int i = 0; i < oldIds.length; i++) {
@@ -198,6 +210,7 @@ final class InFlight {
                 states[slot] = oldStates[i];
                 qualities[slot] = oldQualities[i];
                 offsets[slot] = oldOffsets[i];
+                visibleAt[slot] = oldVisibleAt[i];
                 partitions[slot] = oldPartitions[i];
                 if (oldGroups != null && groups != null) {
                     groups[slot] = oldGroups[i];
@@ -258,14 +271,20 @@ final class InFlight {
 
     /** Sees entries. */
     interface Visitor {
-        void entry(int id, byte state, int qos, @Nullable PartitionKey partition, long offset);
+        void entry(
+                int id, byte state, int qos, @Nullable PartitionKey partition, LogPosition place);
     }
 
     /** Shows every entry, in no order. */
     void each(Visitor visitor) {
         for (int i = 0; i < identifiers.length; i++) {
             if (identifiers[i] != 0) {
-                visitor.entry(identifiers[i], state(i), qualities[i], partitions[i], offsets[i]);
+                visitor.entry(
+                        identifiers[i],
+                        state(i),
+                        qualities[i],
+                        partitions[i],
+                        LogPosition.before(offsets[i], visibleAt[i]));
             }
         }
     }

@@ -10,6 +10,7 @@ import io.mortise.kernel.delivery.CatchUpReader.Outcome;
 import io.mortise.kernel.delivery.ClientPublisher;
 import io.mortise.kernel.delivery.ClientSubscriber;
 import io.mortise.kernel.delivery.Feed;
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.LoopContext;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.RecordView;
@@ -280,7 +281,7 @@ final class OnlineSession
     }
 
     /** Where it reads on in every partition that its subscriptions may hold for. */
-    Map<PartitionKey, Long> positions() {
+    Map<PartitionKey, LogPosition> positions() {
         return places.positions();
     }
 
@@ -324,8 +325,8 @@ final class OnlineSession
                         && !blocked()
                         && !outgoing.needsReservation(record, target);
         if (!taken || !outgoing.deliver(record, target, feed, false)) {
-            long next = early ? feed.committed() : record.offset();
-            long qos0Next = early ? record.offset() : Math.max(next, feed.sequenced());
+            LogPosition next = early ? feed.position() : record.position();
+            long qos0Next = early ? record.offset() : Math.max(next.offset(), feed.sequenced());
             places.fallBehind(feed, next, fallBack(qos0Next, record, early));
             goOn();
         }
@@ -333,7 +334,7 @@ final class OnlineSession
 
     /** A QoS 0 message that comes with what is visible was not delivered ahead. */
     private long fallBack(long qos0Next, RecordView record, boolean early) {
-        return keepsPosition() && !early ? record.offset() : qos0Next;
+        return keepsPosition() && !early ? record.visibleAt() : qos0Next;
     }
 
     @Override

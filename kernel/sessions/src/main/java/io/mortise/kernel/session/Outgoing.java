@@ -78,7 +78,7 @@ final class Outgoing {
         if (inFlight.full()) {
             return false;
         }
-        int id = inFlight.add(InFlight.SENT, qos, feed.key(), record.offset());
+        int id = inFlight.add(InFlight.SENT, qos, feed.key(), record);
         boolean taken = hand(record.present(qos, retainFlag, again, id, target.identifiers()));
         if (!taken) {
             inFlight.remove(inFlight.find(id));
@@ -104,11 +104,11 @@ final class Outgoing {
             return Outcome.WAIT;
         }
         if (quality(record, target) == 0) {
-            boolean missed = journal.kept() && record.offset() < reader.qos0Next();
+            boolean missed = journal.kept() && record.visibleAt() < reader.qos0Next();
             if (missed) {
                 return Outcome.DONE;
             }
-            if (reader.feed().sequenced() - record.offset() > MOST_QOS0_BEHIND) {
+            if (reader.feed().sequenced() - record.visibleAt() > MOST_QOS0_BEHIND) {
                 counters.droppedQos0.add(1);
                 return Outcome.DONE;
             }
@@ -144,11 +144,11 @@ final class Outgoing {
             return false;
         }
         PartitionKey partition = reader.feed().key();
-        int id = inFlight.add(InFlight.RESERVED, 2, partition, record.offset());
+        int id = inFlight.add(InFlight.RESERVED, 2, partition, record);
         Reservation reservation = new Reservation(record.offset(), id);
         reader.reserve(record, reservation);
         journal.note(
-                SessionEvents.outbound(id, InFlight.SENT, 2, partition, record.offset()),
+                SessionEvents.outbound(id, InFlight.SENT, 2, partition, record.position()),
                 refusal -> {
                     if (refusal == null) {
                         reservation.confirm();

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.spi.runtime.Clock;
 
@@ -19,7 +20,7 @@ final class PositionSaver {
     private final OnlineSession session;
     private final Journal journal;
     private final Clock clock;
-    private Map<PartitionKey, Long> saved = Map.of();
+    private Map<PartitionKey, LogPosition> saved = Map.of();
     private long savedAtNanos;
 
     PositionSaver(OnlineSession session, Journal journal, Clock clock) {
@@ -37,15 +38,15 @@ final class PositionSaver {
     }
 
     private void save() {
-        Map<PartitionKey, Long> now = session.positions();
+        Map<PartitionKey, LogPosition> now = session.positions();
         session.inFlight()
                 .each(
-                        (id, state, qos, partition, offset) -> {
+                        (id, state, qos, partition, place) -> {
                             if (partition != null && (qos == 1 || state == InFlight.RESERVED)) {
-                                now.computeIfPresent(partition, (p, at) -> Math.min(at, offset));
+                                now.computeIfPresent(partition, (p, at) -> at.min(place));
                             }
                         });
-        Map<PartitionKey, Long> moved = new HashMap<>(now);
+        Map<PartitionKey, LogPosition> moved = new HashMap<>(now);
         moved.entrySet().removeAll(saved.entrySet());
         saved = now;
         if (!moved.isEmpty()) {

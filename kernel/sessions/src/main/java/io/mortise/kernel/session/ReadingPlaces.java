@@ -6,6 +6,7 @@ package io.mortise.kernel.session;
 import io.mortise.kernel.delivery.CatchUpReader;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.Reservation;
 
@@ -82,11 +83,14 @@ final class ReadingPlaces {
      * @return whether the session is behind in it
      */
     boolean takeUp(Feed feed) {
-        long place = place(feed);
+        LogPosition place = place(feed);
         if (unsettled.remove(feed.key())) {
             journal.note(SessionEvents.positions(Map.of(feed.key(), place)));
         }
-        boolean behind = place < feed.committed() || !resumed.finished(feed.key()).isEmpty();
+        boolean behind =
+                place.offset() < feed.committed()
+                        || place.inTransaction()
+                        || !resumed.finished(feed.key()).isEmpty();
         if (behind) {
             readFrom(feed, place);
         }
@@ -94,17 +98,17 @@ final class ReadingPlaces {
     }
 
     /** A topic that it knows nothing of was made after it subscribed. */
-    private long place(Feed feed) {
-        Long known = resumed.position(feed.key());
-        boolean unknown = known != null && known == StoredSession.UNSETTLED;
+    private LogPosition place(Feed feed) {
+        LogPosition known = resumed.position(feed.key());
+        boolean unknown = known != null && known.offset() == StoredSession.UNSETTLED;
         if (unknown || unsettled.contains(feed.key())) {
-            return Feeds.leadershipStart(feed.partition());
+            return LogPosition.at(Feeds.leadershipStart(feed.partition()));
         }
-        return known == null ? feed.partition().logStartOffset() : known;
+        return known == null ? LogPosition.at(feed.partition().logStartOffset()) : known;
     }
 
     /** Takes up a resumed session's place in a partition. */
-    private void readFrom(Feed feed, long from) {
+    private void readFrom(Feed feed, LogPosition from) {
         CatchUpReader reader =
                 new CatchUpReader(session, feed, from, feed.partition().logEndOffset());
         reader.passOver(resumed.finished(feed.key()));
@@ -120,7 +124,7 @@ final class ReadingPlaces {
     long beginHere(Feed feed) {
         long start = Feeds.subscriptionStart(feed.partition());
         if (feed.committed() < start) {
-            readers.add(new CatchUpReader(session, feed, start, start));
+            readers.add(new CatchUpReader(session, feed, LogPosition.at(start), start));
         }
         return Math.min(start, feed.partition().highWatermark());
     }
@@ -133,8 +137,8 @@ final class ReadingPlaces {
     // Reading behind.
 
     /** The feed goes on without the session: see {@link CatchUpReader}. */
-    void fallBehind(Feed feed, long next, long qos0Next) {
-        readers.add(new CatchUpReader(session, feed, next, qos0Next));
+    void fallBehind(Feed feed, LogPosition next, long qos0Next) {
+        readers.add(CatchUpReader.leaving(session, feed, next, qos0Next));
     }
 
     /**
@@ -191,12 +195,12 @@ final class ReadingPlaces {
     }
 
     /** Where the session reads on in every partition that its subscriptions may hold for. */
-    Map<PartitionKey, Long> positions() {
-        Map<PartitionKey, Long> positions = new HashMap<>();
+    Map<PartitionKey, LogPosition> positions() {
+        Map<PartitionKey, LogPosition> positions = new HashMap<>();
         for (Feed feed : subscriptions.feeds()) {
             CatchUpReader reader = reader(feed);
-            long next = reader == null ? feed.committed() : reader.next();
-            positions.put(feed.key(), Math.min(next, feed.partition().highWatermark()));
+            LogPosition next = reader == null ? feed.position() : reader.position();
+            positions.put(feed.key(), next.min(LogPosition.at(feed.partition().highWatermark())));
         }
         return positions;
     }

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.Place;
@@ -24,7 +25,7 @@ final class ResumedState {
     private final boolean present;
     private final long incarnation;
     private final List<Subscription> subscriptions;
-    private final Map<PartitionKey, Long> positions = new HashMap<>();
+    private final Map<PartitionKey, LogPosition> positions = new HashMap<>();
     private final Map<PartitionKey, Set<Long>> finished = new HashMap<>();
     private final Map<Integer, Outbound> outbound = new LinkedHashMap<>();
     private final Map<Integer, Place> inbound;
@@ -58,8 +59,9 @@ final class ResumedState {
     }
 
     private void copy(PartitionKey partition, Position position) {
-        positions.put(partition, position.offset);
-        finished.computeIfAbsent(partition, p -> new HashSet<>()).addAll(position.finished);
+        positions.put(partition, new LogPosition(position.offset, position.within));
+        Set<Long> offsets = finished.computeIfAbsent(partition, p -> new HashSet<>());
+        position.finished.forEach(place -> offsets.add(place.recordOffset()));
     }
 
     private void copy(int id, @Nullable Outbound sent) {
@@ -94,11 +96,11 @@ final class ResumedState {
     }
 
     /** Where to read on, or null. */
-    @Nullable Long position(PartitionKey partition) {
+    @Nullable LogPosition position(PartitionKey partition) {
         return positions.get(partition);
     }
 
-    /** Offsets at or past the position that are done with or in flight. */
+    /** Offsets of records that come after the position, and are done with or in flight. */
     Set<Long> finished(PartitionKey partition) {
         return finished.getOrDefault(partition, Set.of());
     }

@@ -4,6 +4,7 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.SingleMessage;
 import io.mortise.kernel.session.SessionContents.Unacknowledged;
@@ -122,7 +123,7 @@ public final class SessionDirectory {
         List<Unacknowledged> inFlight = new ArrayList<>();
         stored.outbound.forEach(
                 (id, it) ->
-                        inFlight.add(shown(id, it.state(), it.qos(), it.partition(), it.offset())));
+                        inFlight.add(shown(id, it.state(), it.qos(), it.partition(), it.place())));
         Will will =
                 stored.will == null
                         ? null
@@ -138,18 +139,19 @@ public final class SessionDirectory {
         List<Unacknowledged> inFlight = new ArrayList<>();
         online.inFlight()
                 .each(
-                        (id, state, qos, partition, offset) ->
-                                inFlight.add(shown(id, state, qos, partition, offset)));
+                        (id, state, qos, partition, place) ->
+                                inFlight.add(shown(id, state, qos, partition, place)));
         return new SessionContents(online.subscribedTo(), inFlight, will);
     }
 
     private Unacknowledged shown(
-            int id, byte state, int qos, @Nullable PartitionKey partition, long offset) {
+            int id, byte state, int qos, @Nullable PartitionKey partition, LogPosition place) {
         Topic topic = partition == null ? null : topics.find(partition.topic());
         SessionContents.State how = SessionContents.State.of(state);
         return partition == null || topic == null
                 ? new Unacknowledged(id, qos, how, null, -1, -1)
-                : new Unacknowledged(id, qos, how, topic.name(), partition.index(), offset);
+                : new Unacknowledged(
+                        id, qos, how, topic.name(), partition.index(), place.recordOffset());
     }
 
     /**
@@ -184,7 +186,7 @@ public final class SessionDirectory {
             long offset = each.getValue().offset;
             if (partition != null && offset != StoredSession.UNSETTLED) {
                 long from = Math.max(offset, partition.logStartOffset());
-                long finished = each.getValue().finished.tailSet(from).size();
+                long finished = each.getValue().finished.tailSet(LogPosition.at(from)).size();
                 behind += Math.max(0, partition.highWatermark() - from - finished);
             }
         }

@@ -5,6 +5,7 @@ package io.mortise.kernel.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.Place;
@@ -47,6 +48,11 @@ final class SessionEvents implements StateCodec<StoredSession> {
     private static final byte DISCONNECTED = 14;
     private static final byte SETTLED = 15;
 
+    /**
+     * In place of an offset: those of a commit marker and of a record of its transaction follow.
+     */
+    private static final long IN_TRANSACTION = -2;
+
     private static final RetainHandling[] RETAIN_HANDLINGS = RetainHandling.values();
 
     private final GroupMembers members;
@@ -78,7 +84,8 @@ final class SessionEvents implements StateCodec<StoredSession> {
     static ByteBuf subscribed(Subscription subscription, Map<PartitionKey, Long> from) {
         ByteBuf out = Unpooled.buffer().writeByte(SUBSCRIBED);
         writeSubscription(out, subscription);
-        writePositions(out, from);
+        out.writeInt(from.size());
+        from.forEach((partition, offset) -> writePartition(out, partition).writeLong(offset));
         return out;
     }
 
@@ -88,7 +95,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
         return out;
     }
 
-    static ByteBuf positions(Map<PartitionKey, Long> positions) {
+    static ByteBuf positions(Map<PartitionKey, LogPosition> positions) {
         ByteBuf out = Unpooled.buffer().writeByte(POSITIONS);
         writePositions(out, positions);
         return out;
@@ -102,15 +109,15 @@ final class SessionEvents implements StateCodec<StoredSession> {
     }
 
     static ByteBuf outbound(
-            int id, byte state, int qos, @Nullable PartitionKey partition, long offset) {
+            int id, byte state, int qos, @Nullable PartitionKey partition, LogPosition place) {
         ByteBuf out = Unpooled.buffer().writeByte(OUTBOUND).writeShort(id);
-        writeOutbound(out, new Outbound(state, qos, partition, offset));
+        writeOutbound(out, new Outbound(state, qos, partition, place));
         return out;
     }
 
     /** A retained message on its way out. */
     static ByteBuf outbound(int id, byte state, int qos, RetainedPlace retained) {
-        ByteBuf out = outbound(id, state, qos, null, -1);
+        ByteBuf out = outbound(id, state, qos, null, LogPosition.at(-1));
         writeRetained(out, Map.of(id, retained));
         return out;
     }
@@ -142,16 +149,16 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     static ByteBuf closed(
             long atMillis,
-            Map<PartitionKey, Long> positions,
+            Map<PartitionKey, LogPosition> positions,
             int lastIdentifier,
             InFlight inFlight) {
         ByteBuf out = Unpooled.buffer().writeByte(CLOSED).writeLong(atMillis);
         writePositions(out, positions);
         out.writeShort(lastIdentifier).writeInt(inFlight.size());
         inFlight.each(
-                (id, state, qos, partition, offset) -> {
+                (id, state, qos, partition, place) -> {
                     out.writeShort(id);
-                    writeOutbound(out, new Outbound(state, qos, partition, offset));
+                    writeOutbound(out, new Outbound(state, qos, partition, place));
                 });
         writeRetained(out, inFlight.retained());
         return out;
@@ -258,9 +265,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     private static void applyPositions(StoredSession session, ByteBuf in) {
         for (int i = in.readInt(); i > 0; i--) {
-            Position position = session.position(readPartition(in));
-            position.offset = in.readLong();
-            position.finished.headSet(position.offset).clear();
+            session.position(readPartition(in)).moveTo(readPlace(in));
         }
     }
 
@@ -278,8 +283,8 @@ final class SessionEvents implements StateCodec<StoredSession> {
         }
         PartitionKey partition = known.partition();
         session.outbound.put(id, known.as(InFlight.RECEIVED));
-        if (partition != null && session.position(partition).offset <= known.offset()) {
-            session.position(partition).finished.add(known.offset());
+        if (partition != null) {
+            session.position(partition).finish(known.place());
         }
     }
 
@@ -377,8 +382,9 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     private static void write(ByteBuf out, PartitionKey partition, Position position) {
         writePartition(out, partition);
-        out.writeLong(position.offset).writeInt(position.finished.size());
-        position.finished.forEach(out::writeLong);
+        writePlace(out, new LogPosition(position.offset, position.within));
+        out.writeInt(position.finished.size());
+        position.finished.forEach(place -> writePlace(out, place));
     }
 
     private static Map<Integer, RetainedPlace> retained(StoredSession session) {
@@ -422,9 +428,9 @@ final class SessionEvents implements StateCodec<StoredSession> {
         }
         for (int i = in.readInt(); i > 0; i--) {
             Position position = session.position(readPartition(in));
-            position.offset = in.readLong();
+            position.moveTo(readPlace(in));
             for (int k = in.readInt(); k > 0; k--) {
-                position.finished.add(in.readLong());
+                position.finished.add(readPlace(in));
             }
         }
         for (int i = in.readInt(); i > 0; i--) {
@@ -454,10 +460,10 @@ final class SessionEvents implements StateCodec<StoredSession> {
     private static final PartitionKey NO_PARTITION =
             new PartitionKey(new TopicId(new UUID(0, 0)), 0);
 
-    private static void writePartition(ByteBuf out, PartitionKey partition) {
+    private static ByteBuf writePartition(ByteBuf out, PartitionKey partition) {
         UUID uuid = partition.topic().uuid();
         out.writeLong(uuid.getMostSignificantBits()).writeLong(uuid.getLeastSignificantBits());
-        out.writeInt(partition.index());
+        return out.writeInt(partition.index());
     }
 
     private static PartitionKey readPartition(ByteBuf in) {
@@ -465,20 +471,32 @@ final class SessionEvents implements StateCodec<StoredSession> {
         return new PartitionKey(new TopicId(uuid), in.readInt());
     }
 
-    private static void writePositions(ByteBuf out, Map<PartitionKey, Long> positions) {
+    private static void writePositions(ByteBuf out, Map<PartitionKey, LogPosition> positions) {
         out.writeInt(positions.size());
-        positions.forEach(
-                (partition, offset) -> {
-                    writePartition(out, partition);
-                    out.writeLong(offset);
-                });
+        positions.forEach((partition, place) -> writePlace(writePartition(out, partition), place));
+    }
+
+    /** An offset alone, unless it is in a transaction. */
+    private static void writePlace(ByteBuf out, LogPosition place) {
+        if (place.inTransaction()) {
+            out.writeLong(IN_TRANSACTION).writeLong(place.offset()).writeLong(place.within());
+        } else {
+            out.writeLong(place.offset());
+        }
+    }
+
+    private static LogPosition readPlace(ByteBuf in) {
+        long first = in.readLong();
+        return first == IN_TRANSACTION
+                ? new LogPosition(in.readLong(), in.readLong())
+                : LogPosition.at(first);
     }
 
     private static void writeOutbound(ByteBuf out, Outbound outbound) {
         PartitionKey partition = outbound.partition();
         out.writeByte(outbound.state()).writeByte(outbound.qos());
         writePartition(out, partition == null ? NO_PARTITION : partition);
-        out.writeLong(outbound.offset());
+        writePlace(out, outbound.place());
     }
 
     private static Outbound readOutbound(ByteBuf in) {
@@ -486,7 +504,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
         int qos = in.readByte();
         PartitionKey partition = readPartition(in);
         boolean none = partition.equals(NO_PARTITION);
-        return new Outbound(state, qos, none ? null : partition, in.readLong());
+        return new Outbound(state, qos, none ? null : partition, readPlace(in));
     }
 
     /** Behind everything else: 0.3 did not write it. */

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.state.FoldedState;
 import io.mortise.spi.broker.Subscription;
@@ -33,38 +34,58 @@ final class StoredSession extends FoldedState {
     /**
      * A message on its way out.
      *
-     * @param partition that it is read from, at {@code offset}; null if it is read from no log
+     * @param partition that it is read from, at {@code place}; null if it is read from no log
      * @param retained which retained message it is, if it was sent as one
      */
     record Outbound(
             byte state,
             int qos,
             @Nullable PartitionKey partition,
-            long offset,
+            LogPosition place,
             @Nullable RetainedPlace retained) {
-        Outbound(byte state, int qos, @Nullable PartitionKey partition, long offset) {
-            this(state, qos, partition, offset, null);
+        Outbound(byte state, int qos, @Nullable PartitionKey partition, LogPosition place) {
+            this(state, qos, partition, place, null);
+        }
+
+        /** Of its record. */
+        long offset() {
+            return place.recordOffset();
         }
 
         Outbound as(byte next) {
-            return new Outbound(next, qos, partition, offset, retained);
+            return new Outbound(next, qos, partition, place, retained);
         }
 
         Outbound of(RetainedPlace message) {
-            return new Outbound(state, qos, partition, offset, message);
+            return new Outbound(state, qos, partition, place, message);
         }
     }
 
     /** Which message an address retained: that of a place in its topic's log. */
     record RetainedPlace(String address, PartitionKey partition, int epoch, long offset) {}
 
-    /** Where a session reads on in a partition. */
+    /** Where a session reads on in a partition: a {@link LogPosition}. */
     static final class Position {
         long offset;
-        final TreeSet<Long> finished = new TreeSet<>();
+        long within = LogPosition.OUTSIDE;
+
+        /** Records that come later, and are done with. */
+        final TreeSet<LogPosition> finished = new TreeSet<>();
 
         Position(long offset) {
             this.offset = offset;
+        }
+
+        void moveTo(LogPosition next) {
+            offset = next.offset();
+            within = next.within();
+            finished.headSet(next).clear();
+        }
+
+        void finish(LogPosition record) {
+            if (record.compareTo(new LogPosition(offset, within)) >= 0) {
+                finished.add(record);
+            }
         }
     }
 

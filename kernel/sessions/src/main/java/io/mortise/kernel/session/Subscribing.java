@@ -180,11 +180,11 @@ final class Subscribing {
         Topics topics = session.context().delivery.services().topics();
         InFlight inFlight = session.inFlight();
         inFlight.each(
-                (id, state, qos, partition, offset) -> {
+                (id, state, qos, partition, place) -> {
                     Topic topic = partition == null ? null : topics.find(partition.topic());
                     if (qos == 1 && topic != null && Feeds.mayHold(topic, filter)) {
                         inFlight.noted(id);
-                        journal.note(SessionEvents.outbound(id, state, qos, partition, offset));
+                        journal.note(SessionEvents.outbound(id, state, qos, partition, place));
                     }
                 });
     }

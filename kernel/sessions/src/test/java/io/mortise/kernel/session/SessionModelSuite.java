@@ -5,12 +5,17 @@ package io.mortise.kernel.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.delivery.ModelTransactions;
 import io.mortise.kernel.delivery.SessionStorage;
 import io.mortise.kernel.routing.FilterText;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Session.End;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -66,6 +71,21 @@ public abstract class SessionModelSuite {
         }
     }
 
+    @Test
+    void transactionsComeWhenTheyCommitAndHoldNothingBack() {
+        for (int seed = 0; seed < runs(); seed++) {
+            int number = 40_000 + seed;
+            try {
+                var world = new World(number, this::open);
+                new Run(world, number, seed % 4 > 0, seed % 4 == 3, seed % 3 == 0)
+                        .withTransactions()
+                        .go();
+            } catch (RuntimeException | AssertionError failed) {
+                throw new AssertionError("seed " + number, failed);
+            }
+        }
+    }
+
     private void run(int seed, boolean crashes) {
         run(seed, crashes, false);
     }
@@ -102,7 +122,7 @@ public abstract class SessionModelSuite {
         }
     }
 
-    private static final class Run {
+    private static final class Run implements ModelTransactions.Outcome {
         private final World world;
         private final Random random;
         private final boolean crashes;
@@ -115,6 +135,14 @@ public abstract class SessionModelSuite {
         private final Set<Integer> received = new HashSet<>();
         private final Map<String, Integer> retained = new HashMap<>();
         private final List<Client> watchers = new ArrayList<>();
+
+        /** The QoS of what transactions wrote; it is published when they commit. */
+        private final Map<String, Integer> written = new HashMap<>();
+
+        /** Of a record that was committed, the first of its transaction. */
+        private final Map<String, String> transactionOf = new HashMap<>();
+
+        private @Nullable ModelTransactions transactions;
         private Client writer;
         private int count;
         private int nextIdentifier;
@@ -140,10 +168,57 @@ public abstract class SessionModelSuite {
             readers.put(id, new Reader(id, qos, filters, client));
         }
 
+        Run withTransactions() {
+            if (log() == null) {
+                world.storage.addTopic("t", 1);
+                world.run(200);
+            }
+            transactions = new ModelTransactions(random, this::log, this);
+            return this;
+        }
+
+        private @Nullable Partition log() {
+            Topic topic = world.storage.topics().find(TenantId.DEFAULT, "t");
+            return topic == null ? null : topic.partition(0);
+        }
+
+        /** Batches are larger than any window, so connections end in the middle of them. */
+        private void transact(ModelTransactions producers) {
+            if (random.nextInt(3) == 0) {
+                producers.endOne();
+                return;
+            }
+            String address = ADDRESSES.get(random.nextInt(3));
+            int qos = random.nextInt(4) == 0 ? 1 : 2;
+            List<String> payloads = new ArrayList<>();
+            for (int i = random.nextInt(20); i >= 0; i--) {
+                payloads.add("m" + count++);
+                written.put(payloads.getLast(), qos);
+                addresses.put(payloads.getLast(), address);
+            }
+            producers.write(address.substring(2), payloads, qos, world.clock.wallMillis());
+        }
+
+        @Override
+        public void committing(List<String> payloads) {
+            for (String payload : payloads) {
+                published.put(payload, written.get(payload));
+                transactionOf.put(payload, payloads.getFirst());
+            }
+        }
+
+        @Override
+        public void committed(List<String> payloads) {
+            confirmed.addAll(payloads);
+        }
+
         void go() {
             int steps = 20 + random.nextInt(80);
             for (int i = 0; i < steps; i++) {
                 step();
+                if (transactions != null) {
+                    transact(transactions);
+                }
             }
             settle();
             readers.values().forEach(this::check);
@@ -460,6 +535,9 @@ public abstract class SessionModelSuite {
             for (int i = 0; i < 3; i++) {
                 world.run(1_000);
                 comeBack();
+                if (transactions != null) {
+                    transactions.complete();
+                }
                 readers.values().forEach(this::quick);
                 watchers.removeIf(each -> failures || !each.connected());
                 watchers.forEach(Run::quick);
@@ -511,7 +589,10 @@ public abstract class SessionModelSuite {
                         && published.get(each.payload()) > 0
                         && seen.add(each.payload())) {
                     int number = Integer.parseInt(each.payload().substring(1));
-                    String lane = each.address() + " " + published.get(each.payload());
+                    String lane =
+                            transactionOf.getOrDefault(each.payload(), each.address())
+                                    + " "
+                                    + published.get(each.payload());
                     assertThat(number)
                             .as("%s at %s", reader.id, lane)
                             .isGreaterThan(last.getOrDefault(lane, -1));

@@ -29,11 +29,13 @@ import java.util.function.Supplier;
 
 /**
  * Transactions among other messages of one partition, as every kind of reader sees them: nothing
- * before it is committed, all of it then, in the order of offsets.
+ * before it is committed, and all of it then. Subscribers get the rest meanwhile; who reads by
+ * offset waits.
  */
 public abstract class TransactionSuite {
     private final World world;
     private final Map<String, Supplier<List<String>>> readers = new LinkedHashMap<>();
+    private final Map<String, Supplier<List<String>>> byOffset = new LinkedHashMap<>();
     private final Map<Long, Integer> sequences = new HashMap<>();
     private final Partition log;
     private final Client publisher;
@@ -83,9 +85,13 @@ public abstract class TransactionSuite {
         world.run(10);
     }
 
-    private void everybodyHas(String... payloads) {
+    private void subscribersHave(String... payloads) {
         world.run(500);
         readers.forEach((name, got) -> assertThat(got.get()).as(name).containsExactly(payloads));
+    }
+
+    private void readersByOffsetHave(String... payloads) {
+        byOffset.forEach((name, got) -> assertThat(got.get()).as(name).containsExactly(payloads));
     }
 
     private List<String> browse(MessageBrowser browser) {
@@ -112,9 +118,9 @@ public abstract class TransactionSuite {
         publish("b", 1);
         Client back = world.connected("away", false, 3600, 100);
         readers.put("away", back::payloads);
-        everybodyHas("a");
+        subscribersHave("a", "b");
         end(1, true);
-        everybodyHas("a", "open", "b");
+        subscribersHave("a", "b", "open");
     }
 
     @Test
@@ -126,9 +132,9 @@ public abstract class TransactionSuite {
         readers.put("late", late::payloads);
         subscriber("member of a group", "$share/g/t/#", 1);
         publish("after", 1);
-        everybodyHas();
+        subscribersHave("after");
         end(1, true);
-        everybodyHas("open", "after");
+        subscribersHave("after", "open");
     }
 
     @Test
@@ -143,9 +149,9 @@ public abstract class TransactionSuite {
         Client away = subscriber("away", "t/#", 1);
         readers.remove("away");
         away.close(End.NORMAL);
-        readers.put("connector", connector(log, world.scheduler));
+        byOffset.put("connector", connector(log, world.scheduler));
         List<String> history = replay();
-        readers.put("replay", () -> history);
+        byOffset.put("replay", () -> history);
 
         publish("a", 1);
         write(1, "open");
@@ -159,10 +165,12 @@ public abstract class TransactionSuite {
         behind.full = false;
         behind.session().resume();
         try (var browser = new MessageBrowser(world.services)) {
-            readers.put("browser", () -> browse(browser));
-            everybodyHas("a");
+            byOffset.put("browser", () -> browse(browser));
+            subscribersHave("a", "b", "at once", "c");
+            readersByOffsetHave("a");
             end(1, true);
-            everybodyHas("a", "open", "b", "at once", "c");
+            subscribersHave("a", "b", "at once", "c", "open");
+            readersByOffsetHave("a", "open", "b", "at once", "c");
 
             write(1, "aborted");
             end(1, false);
@@ -171,12 +179,14 @@ public abstract class TransactionSuite {
             publish("e", 1);
             write(2, "aborted");
             publish("f", 0);
-            everybodyHas("a", "open", "b", "at once", "c", "d", "e");
+            subscribersHave("a", "b", "at once", "c", "open", "d", "e", "f");
+            readersByOffsetHave("a", "open", "b", "at once", "c", "d", "e");
             end(2, false);
-            everybodyHas("a", "open", "b", "at once", "c", "d", "e", "f");
+            subscribersHave("a", "b", "at once", "c", "open", "d", "e", "f");
+            readersByOffsetHave("a", "open", "b", "at once", "c", "d", "e", "f");
         }
         Client back = world.connected("away", false, 3600, 100);
         world.run(500);
-        assertThat(back.payloads()).containsExactly("a", "open", "b", "c", "d", "e");
+        assertThat(back.payloads()).containsExactly("a", "b", "c", "open", "d", "e");
     }
 }

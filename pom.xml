@@ -117,6 +117,7 @@
         <opentelemetry-proto.version>1.9.0-alpha</opentelemetry-proto.version>
         <duckdb.version>1.5.6.0</duckdb.version>
         <kafka-clients-old.version>3.9.2</kafka-clients-old.version>
+        <re2j.version>1.8</re2j.version>
         <!-- What kafka-streams is built against; tests only. -->
         <streams-rocksdb.version>10.1.3</streams-rocksdb.version>
         <paho.version>1.2.5</paho.version>
@@ -672,6 +673,11 @@
                 <groupId>org.apache.kafka</groupId>
                 <artifactId>kafka-streams-examples</artifactId>
                 <version>${kafka.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.google.re2j</groupId>
+                <artifactId>re2j</artifactId>
+                <version>${re2j.version}</version>
             </dependency>
             <dependency>
                 <groupId>at.yawk.lz4</groupId>

@@ -4,7 +4,6 @@ package io.mortise.tests.kafka;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -69,7 +68,7 @@ class UnsupportedCallsTest {
 
     @TestFactory
     Stream<DynamicTest> eachSaysSo() {
-        Map<String, Function<Admin, KafkaFuture<?>>> calls = new TreeMap<>(transactions());
+        Map<String, Function<Admin, KafkaFuture<?>>> calls = new TreeMap<>();
         calls.putAll(groups());
         calls.putAll(security());
         calls.putAll(cluster());
@@ -80,17 +79,6 @@ class UnsupportedCallsTest {
     private void refused(Function<Admin, KafkaFuture<?>> call) {
         assertThatThrownBy(() -> call.apply(admin).get(10, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(UnsupportedVersionException.class);
-    }
-
-    private static Map<String, Function<Admin, KafkaFuture<?>>> transactions() {
-        var abort = new AbortTransactionSpec(T0, 1, (short) 0, 0);
-        return Map.of(
-                "abortTransaction", it -> it.abortTransaction(abort).all(),
-                "describeProducers", it -> it.describeProducers(List.of(T0)).all(),
-                "describeTransactions", it -> it.describeTransactions(List.of(ID)).all(),
-                "fenceProducers", it -> it.fenceProducers(List.of(ID)).all(),
-                "forceTerminateTransaction", it -> it.forceTerminateTransaction(ID).result(),
-                "listTransactions", it -> it.listTransactions().all());
     }
 
     private static Map<String, Function<Admin, KafkaFuture<?>>> groups() {

@@ -8,6 +8,7 @@ import io.mortise.protocol.kafka.coordinator.GroupChanges;
 import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
 import io.mortise.protocol.kafka.coordinator.GroupListing;
 import io.mortise.protocol.kafka.coordinator.GroupSettings;
+import io.mortise.protocol.kafka.coordinator.TransactionCoordinators;
 import io.mortise.protocol.kafka.handler.FetchSessions;
 import io.mortise.protocol.kafka.handler.Handlers;
 import io.mortise.protocol.kafka.handler.Services;
@@ -62,6 +63,7 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     private final long maxIdleMillis;
     private final int sendBufferBytes;
     private final GroupCoordinators groups;
+    private final TransactionCoordinators transactions;
     private final GroupListing listing;
     private final GroupChanges changes;
     private final ApiTable apis;
@@ -90,6 +92,7 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                                 context.broker().self().id(),
                                 groupConfigs(config),
                                 Math.toIntExact(config.integer("groups.partitions"))));
+        this.transactions = new TransactionCoordinators(context, groups);
         this.listing = new GroupListing(groups);
         this.changes = new GroupChanges(groups, context.broker().topics());
         FetchSessions sessions =
@@ -97,7 +100,7 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                         context,
                         Math.toIntExact(
                                 config.integer("max.incremental.fetch.session.cache.slots")));
-        this.apis = Handlers.table(services, sessions, groups, context.audit());
+        this.apis = Handlers.table(services, sessions, groups, transactions, context.audit());
         this.traffic = Traffic.in(context.metrics());
         context.metrics().gauge("mortise_kafka_connections", "Open connections", connections::size);
         this.listener =
@@ -199,6 +202,7 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     public void close() {
         listener.close();
         revocations.close();
+        transactions.close();
         groups.close();
     }
 }

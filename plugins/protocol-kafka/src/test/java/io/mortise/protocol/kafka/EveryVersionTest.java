@@ -90,6 +90,14 @@ class EveryVersionTest {
                     ApiKeys.DELETE_TOPICS,
                     ApiKeys.DELETE_RECORDS,
                     ApiKeys.INIT_PRODUCER_ID,
+                    ApiKeys.ADD_PARTITIONS_TO_TXN,
+                    ApiKeys.ADD_OFFSETS_TO_TXN,
+                    ApiKeys.END_TXN,
+                    ApiKeys.WRITE_TXN_MARKERS,
+                    ApiKeys.TXN_OFFSET_COMMIT,
+                    ApiKeys.DESCRIBE_PRODUCERS,
+                    ApiKeys.DESCRIBE_TRANSACTIONS,
+                    ApiKeys.LIST_TRANSACTIONS,
                     ApiKeys.OFFSET_FOR_LEADER_EPOCH,
                     ApiKeys.DESCRIBE_CONFIGS,
                     ApiKeys.ALTER_CONFIGS,
@@ -195,6 +203,15 @@ class EveryVersionTest {
             case DELETE_TOPICS -> deleteTopics(version);
             case DELETE_RECORDS -> deleteRecords();
             case INIT_PRODUCER_ID -> new InitProducerIdRequestData().setTransactionalId(null);
+            case ADD_PARTITIONS_TO_TXN,
+                    ADD_OFFSETS_TO_TXN,
+                    END_TXN,
+                    WRITE_TXN_MARKERS,
+                    TXN_OFFSET_COMMIT,
+                    DESCRIBE_PRODUCERS,
+                    DESCRIBE_TRANSACTIONS,
+                    LIST_TRANSACTIONS ->
+                    TransactionRequests.of(api, version);
             case OFFSET_FOR_LEADER_EPOCH -> leaderEpoch();
             case DESCRIBE_CONFIGS -> describeConfigs(version);
             case ALTER_CONFIGS -> ClusterRequests.replaceConfigs();

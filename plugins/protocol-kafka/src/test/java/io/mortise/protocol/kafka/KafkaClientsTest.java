@@ -28,7 +28,6 @@ import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -409,15 +408,6 @@ class KafkaClientsTest {
                                         || name.contains("kafka-group-timer")
                                         || name.startsWith("metrics-"))
                 .toList();
-    }
-
-    @Test
-    void transactionsAreRefusedAtOnce() {
-        try (var producer = producer("transactional.id", "tx")) {
-            assertThatThrownBy(producer::initTransactions)
-                    .isInstanceOf(KafkaException.class)
-                    .hasMessageContaining("transactions and share groups are not supported");
-        }
     }
 
     @Test

@@ -14,8 +14,6 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -71,35 +69,20 @@ class WireTest {
             if (version >= 3) {
                 assertThat(answer.finalizedFeatures().find("group.version").maxVersionLevel())
                         .isEqualTo((short) 1);
-                assertThat(answer.finalizedFeatures().find("transaction.version")).isNull();
+                assertThat(answer.finalizedFeatures().find("transaction.version").maxVersionLevel())
+                        .isEqualTo((short) 2);
             }
             assertThat(answer.supportedFeatures().find("group.version") != null)
                     .isEqualTo(version >= 4);
         }
     }
 
-    /** librdkafka asks by version 2, and again for ever unless it is told that it may not. */
     @Test
-    void clientsGiveTransactionsUp() throws Exception {
-        var asked = new FindCoordinatorRequestData().setKey("tx").setKeyType((byte) 1);
-        var answer = client.call(asked, (short) 2, new FindCoordinatorResponseData());
-        assertThat(answer.errorCode())
-                .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
-        assertThat(answer.errorMessage()).contains("transactions").contains("not supported");
-    }
-
-    @Test
-    void nothingOfTransactionsOrShareGroupsIsAdvertised() throws Exception {
+    void nothingOfShareGroupsIsAdvertised() throws Exception {
         var answer = client.call(apiVersions(), (short) 4, new ApiVersionsResponseData());
         Set<Short> keys = new TreeSet<>();
         answer.apiKeys().forEach(api -> keys.add(api.apiKey()));
-        assertThat(keys)
-                .doesNotContain(
-                        ApiKeys.ADD_PARTITIONS_TO_TXN.id,
-                        ApiKeys.END_TXN.id,
-                        ApiKeys.TXN_OFFSET_COMMIT.id,
-                        ApiKeys.SHARE_FETCH.id,
-                        ApiKeys.STREAMS_GROUP_HEARTBEAT.id);
+        assertThat(keys).doesNotContain(ApiKeys.SHARE_FETCH.id, ApiKeys.STREAMS_GROUP_HEARTBEAT.id);
     }
 
     @Test

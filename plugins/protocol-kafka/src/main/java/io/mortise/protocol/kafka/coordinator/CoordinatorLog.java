@@ -5,13 +5,13 @@ package io.mortise.protocol.kafka.coordinator;
 
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.FetchedBatches;
+import io.mortise.spi.broker.Partition.TransactionEnd;
 
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
 /**
- * The partitions of {@code __consumer_offsets} as the coordinator needs them. Nobody else appends
- * to them. Any thread.
+ * The partitions of its topic as a coordinator needs them. Nobody else appends to them. Any thread.
  */
 public interface CoordinatorLog {
     /** How many partitions there are; never changes. */
@@ -27,6 +27,12 @@ public interface CoordinatorLog {
      *     would throw
      */
     long append(int partition, int leaderEpoch, ByteBuffer batch);
+
+    /** Appends the marker of a transaction; as {@link #append} otherwise. */
+    long endTransaction(int partition, int leaderEpoch, TransactionEnd end);
+
+    /** The name of its topic. */
+    String name();
 
     /** The epoch under which the partition is led here. */
     int leaderEpoch(int partition);

@@ -24,15 +24,15 @@ final class Elections implements AutoCloseable {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Topic topic;
-    private final Groups groups;
+    private final Elected coordinator;
     private final Scheduler scheduler;
     private final int[] epochs;
     private final @Nullable Watch[] watches;
     private boolean closed;
 
-    Elections(Topic topic, Groups groups, Scheduler scheduler) {
+    Elections(Topic topic, Elected coordinator, Scheduler scheduler) {
         this.topic = topic;
-        this.groups = groups;
+        this.coordinator = coordinator;
         this.scheduler = scheduler;
         this.epochs = new int[topic.partitionCount()];
         this.watches = new @Nullable Watch[epochs.length];
@@ -67,7 +67,7 @@ final class Elections implements AutoCloseable {
 
     private void elect(int index, int epoch) {
         try {
-            groups.onElection(index, epoch);
+            coordinator.onElection(index, epoch);
         } catch (NotLeaderOrFollowerException e) {
             epochs[index] = NOT_LEADING; // lost meanwhile: looked at again
             scheduler.schedule(this::check, RETRY_NANOS);
@@ -109,7 +109,7 @@ final class Elections implements AutoCloseable {
         }
         epochs[index] = epoch;
         if (earlier != NOT_LEADING) {
-            groups.onResignation(index);
+            coordinator.onResignation(index);
         }
         if (epoch != NOT_LEADING) {
             elect(index, epoch);

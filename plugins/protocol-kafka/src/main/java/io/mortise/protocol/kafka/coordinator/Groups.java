@@ -5,9 +5,11 @@ package io.mortise.protocol.kafka.coordinator;
 
 import com.yammer.metrics.core.MetricsRegistry;
 
+import io.mortise.spi.broker.Partition.TransactionEnd;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Plugin;
@@ -32,13 +34,16 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.BufferSupplier;
-import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
@@ -58,7 +63,7 @@ import java.util.concurrent.CompletableFuture;
  * Consumer groups, classic and of KIP-848, by Apache Kafka's own coordinator. Any thread; futures
  * complete on the coordinator's threads. Errors are in the answers, as Kafka spells them.
  */
-public final class Groups implements AutoCloseable {
+public final class Groups implements Elected, AutoCloseable {
     private final GroupCoordinatorService service;
     private final LogPartitionWriter writer;
     private final CoordinatorMetadata metadata;
@@ -72,9 +77,6 @@ public final class Groups implements AutoCloseable {
      * @param log borrowed until {@link #close}
      */
     public Groups(CoordinatorLog log, GroupSettings settings, Scheduler scheduler, Clock clock) {
-        // KafkaYammerMetrics adds a hook when its class is loaded, which would hold this plugin's
-        // loader for ever.
-        Exit.setShutdownHookAdder((name, hook) -> {});
         AbstractConfig config = config(settings);
         GroupCoordinatorConfig groupConfig = new GroupCoordinatorConfig(config);
         ShareGroupConfig shareConfig = new ShareGroupConfig(config);
@@ -84,7 +86,9 @@ public final class Groups implements AutoCloseable {
         service =
                 new GroupCoordinatorService.Builder(settings.nodeId(), groupConfig)
                         .withWriter(writer)
-                        .withLoader(new LogCoordinatorLoader(log, scheduler, clock))
+                        .withLoader(
+                                new LogCoordinatorLoader(
+                                        log, new GroupCoordinatorRecordSerde(), scheduler, clock))
                         .withTime(time)
                         .withTimer(timer)
                         .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(metrics))
@@ -118,13 +122,13 @@ public final class Groups implements AutoCloseable {
                 false);
     }
 
-    /** This node leads the partition from now on: load it and serve its groups. */
+    @Override
     public void onElection(int partition, int leaderEpoch) {
         writer.lead(partition, leaderEpoch);
         service.onElection(partition, leaderEpoch);
     }
 
-    /** This node leads the partition no more, or leads it anew: what was loaded is forgotten. */
+    @Override
     public void onResignation(int partition) {
         writer.resign(partition);
         service.onResignation(partition, OptionalInt.empty());
@@ -216,6 +220,26 @@ public final class Groups implements AutoCloseable {
     public CompletableFuture<OffsetCommitResponseData> commitOffsets(
             GroupClient client, OffsetCommitRequestData request) {
         return service.commitOffsets(client, request, BufferSupplier.NO_CACHING);
+    }
+
+    /**
+     * Offsets that count when the producer's transaction commits. The caller holds that
+     * transaction's {@link WriteGate} until the answer is there.
+     */
+    public CompletableFuture<TxnOffsetCommitResponseData> commitTransactionalOffsets(
+            GroupClient client, TxnOffsetCommitRequestData request) {
+        return service.commitTransactionalOffsets(client, request, BufferSupplier.NO_CACHING);
+    }
+
+    /** Ends a transaction in one partition of the offsets; completes when that is durable. */
+    CompletableFuture<Void> completeTransaction(TopicPartition partition, TransactionEnd end) {
+        return service.completeTransaction(
+                partition,
+                end.producerId(),
+                end.producerEpoch(),
+                end.coordinatorEpoch(),
+                TransactionResult.forId(end.commit()),
+                (short) end.transactionVersion());
     }
 
     /** Deletes offsets of topics that the group does not subscribe to. */

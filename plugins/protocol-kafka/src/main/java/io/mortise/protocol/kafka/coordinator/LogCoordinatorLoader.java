@@ -10,14 +10,16 @@ import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecordSerde;
 import org.apache.kafka.coordinator.common.runtime.Deserializer;
-import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,10 +37,12 @@ final class LogCoordinatorLoader implements CoordinatorLoader<CoordinatorRecord>
     private final CoordinatorLog log;
     private final Scheduler scheduler;
     private final Clock clock;
-    private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
+    private final CoordinatorRecordSerde serde;
     private volatile boolean closed;
 
-    LogCoordinatorLoader(CoordinatorLog log, Scheduler scheduler, Clock clock) {
+    LogCoordinatorLoader(
+            CoordinatorLog log, CoordinatorRecordSerde serde, Scheduler scheduler, Clock clock) {
+        this.serde = serde;
         this.log = log;
         this.scheduler = scheduler;
         this.clock = clock;
@@ -105,9 +109,10 @@ final class LogCoordinatorLoader implements CoordinatorLoader<CoordinatorRecord>
                 throw e;
             }
             LOG.error(
-                    "__consumer_offsets partition {}: offsets {} to {} are damaged: groups that"
-                            + " committed or changed there go back to what they had noted before,"
-                            + " and may read records again",
+                    "{} partition {}: offsets {} to {} are damaged: groups or transactions that"
+                        + " changed there go back to what was noted before, and records may be read"
+                        + " again",
+                    log.name(),
                     partition,
                     offset,
                     behind - 1);
@@ -119,11 +124,13 @@ final class LogCoordinatorLoader implements CoordinatorLoader<CoordinatorRecord>
             int partition, CoordinatorPlayback<CoordinatorRecord> coordinator, ByteBuffer bytes) {
         long records = 0;
         for (MutableRecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
-            if (!batch.isControlBatch()) {
-                for (Record record : batch) {
+            for (Record record : batch) {
+                if (batch.isControlBatch()) {
+                    replayMarker(coordinator, batch, record);
+                } else {
                     replay(coordinator, batch, record);
-                    records++;
                 }
+                records++;
             }
             coordinator.updateLastWrittenOffset(batch.nextOffset());
             if (batch.nextOffset() <= log.highWatermark(partition)) {
@@ -145,10 +152,20 @@ final class LogCoordinatorLoader implements CoordinatorLoader<CoordinatorRecord>
                     serde.deserialize(record.key(), record.value()));
         } catch (Deserializer.UnknownRecordTypeException e) {
             LOG.warn(
-                    "record of unknown type {} at offset {} of __consumer_offsets is ignored",
+                    "record of unknown type {} at offset {} of {} is ignored",
                     e.unknownType(),
-                    record.offset());
+                    record.offset(),
+                    log.name());
         }
+    }
+
+    private static void replayMarker(
+            CoordinatorPlayback<CoordinatorRecord> coordinator,
+            MutableRecordBatch batch,
+            Record record) {
+        boolean commit = ControlRecordType.parse(record.key()) == ControlRecordType.COMMIT;
+        coordinator.replayEndTransactionMarker(
+                batch.producerId(), batch.producerEpoch(), TransactionResult.forId(commit));
     }
 
     @Override

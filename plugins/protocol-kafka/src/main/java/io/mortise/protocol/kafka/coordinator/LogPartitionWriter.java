@@ -4,24 +4,38 @@
 package io.mortise.protocol.kafka.coordinator;
 
 import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Partition.TransactionEnd;
+import io.mortise.spi.record.BatchHeader;
 
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.zip.CRC32C;
 
 /** What the coordinator writes goes to {@link CoordinatorLog}. */
 final class LogPartitionWriter implements PartitionWriter {
     private static final int NOT_LEADING = -1;
+
+    static {
+        // KafkaYammerMetrics adds a hook when its class is loaded, which would hold this plugin's
+        // loader for ever. Every coordinator makes its writer first.
+        Exit.setShutdownHookAdder((name, hook) -> {});
+    }
 
     private final CoordinatorLog log;
     private final AtomicIntegerArray tenures;
@@ -87,7 +101,31 @@ final class LogPartitionWriter implements PartitionWriter {
         if (tenure == NOT_LEADING) {
             throw Errors.NOT_LEADER_OR_FOLLOWER.exception();
         }
-        return log.append(tp.partition(), tenure, records.buffer().duplicate());
+        RecordBatch batch = records.firstBatch();
+        if (batch.isControlBatch()) {
+            return log.endTransaction(tp.partition(), tenure, end(batch, transactionVersion));
+        }
+        ByteBuffer bytes = records.buffer().slice();
+        return log.append(
+                tp.partition(), tenure, batch.isTransactional() ? unnumbered(bytes) : bytes);
+    }
+
+    private static TransactionEnd end(RecordBatch batch, short transactionVersion) {
+        var marker = EndTransactionMarker.deserialize(batch.iterator().next());
+        return new TransactionEnd(
+                batch.producerId(),
+                batch.producerEpoch(),
+                marker.controlType() == ControlRecordType.COMMIT,
+                marker.coordinatorEpoch(),
+                transactionVersion);
+    }
+
+    /** The runtime gives each batch the sequence number 0: the log would take it for a repeat. */
+    private static ByteBuffer unnumbered(ByteBuffer batch) {
+        batch.putInt(BatchHeader.BASE_SEQUENCE, RecordBatch.NO_SEQUENCE);
+        var crc = new CRC32C();
+        crc.update(batch.duplicate().position(BatchHeader.ATTRIBUTES));
+        return batch.putInt(BatchHeader.CRC, (int) crc.getValue());
     }
 
     @Override
@@ -97,8 +135,8 @@ final class LogPartitionWriter implements PartitionWriter {
             long producerId,
             short producerEpoch,
             int apiVersion) {
-        return CompletableFuture.failedFuture(
-                new UnsupportedVersionException("transactions are not supported"));
+        // Whoever commits offsets in a transaction has entered its WriteGate.
+        return CompletableFuture.completedFuture(VerificationGuard.SENTINEL);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Partition.TransactionEnd;
 import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.broker.Topic;
 import io.netty.buffer.Unpooled;
@@ -45,6 +46,22 @@ final class TopicCoordinatorLog implements CoordinatorLog {
                                 AckLevel.DURABLE,
                                 Runnable::run,
                                 null);
+        return endOffset(result);
+    }
+
+    @Override
+    public long endTransaction(int partition, int leaderEpoch, TransactionEnd end) {
+        return endOffset(
+                partition(partition)
+                        .endTransaction(end, leaderEpoch, AckLevel.DURABLE, Runnable::run, null));
+    }
+
+    @Override
+    public String name() {
+        return topic.name();
+    }
+
+    private static long endOffset(Partition.AppendResult result) {
         Refusal refusal = result.refusal();
         if (refusal != null) {
             throw error(refusal).exception(refusal.message());

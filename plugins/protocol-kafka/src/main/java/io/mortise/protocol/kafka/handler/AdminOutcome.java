@@ -16,6 +16,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -58,6 +59,7 @@ record AdminOutcome(String resource, Errors error, Map<String, String> details) 
                                                     one.errorCode(),
                                                     Map.of()))
                             .toList();
+            case WriteTxnMarkersResponseData it -> WriteTxnMarkersHandler.outcomes(it);
             case DeleteRecordsResponseData it -> trimmed(it);
             case DeleteGroupsResponseData it ->
                     it.results().stream()

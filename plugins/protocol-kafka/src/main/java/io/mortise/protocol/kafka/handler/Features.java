@@ -11,6 +11,9 @@ enum Features {
     /** 4.3-IV0. No KRaft log stands behind it: tools read the release of Kafka off it. */
     METADATA("metadata.version", 30, 30),
 
+    /** Transactions that raise the epoch and enlist their partitions by writing (KIP-890). */
+    TRANSACTION("transaction.version", 0, 2),
+
     /** Consumer groups of KIP-848. */
     GROUP("group.version", 0, 1);
 

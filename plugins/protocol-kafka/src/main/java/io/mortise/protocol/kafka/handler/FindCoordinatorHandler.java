@@ -12,11 +12,10 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Where a group is coordinated: here. There are no coordinators of transactions or share groups.
- */
+/** Where a group or a transactional id is coordinated: here. */
 public final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequestData> {
     private static final byte GROUP = 0;
+    private static final byte TRANSACTION = 1;
     private static final short WITH_KEYS = 4;
 
     private final Services services;
@@ -50,15 +49,16 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
     }
 
     private Coordinator find(Request<FindCoordinatorRequestData> request, String key) {
+        if (request.message().keyType() == TRANSACTION) {
+            return TransactionAccess.describe(request.connection().identity(), key)
+                    ? here(request, key)
+                    : failed(key, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null);
+        }
         if (request.message().keyType() != GROUP) {
-            // Of the errors before version 4, librdkafka takes only this one for final.
-            boolean batched = request.version() >= WITH_KEYS;
             return failed(
                     key,
-                    batched
-                            ? Errors.UNSUPPORTED_VERSION
-                            : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-                    "transactions and share groups are not supported");
+                    Errors.INVALID_REQUEST,
+                    "only groups and transactional ids have coordinators");
         }
         if (!Access.describeGroup(request.connection().identity(), key)) {
             return failed(key, Errors.GROUP_AUTHORIZATION_FAILED, null);
@@ -66,6 +66,10 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
         if (coordinators.find(Services.tenant(request.connection())) == null) {
             return failed(key, Errors.COORDINATOR_NOT_AVAILABLE, null);
         }
+        return here(request, key);
+    }
+
+    private Coordinator here(Request<?> request, String key) {
         Broker.Node self = services.broker().self();
         Broker.Endpoint endpoint = Brokers.endpoint(request.connection(), self);
         return new Coordinator()

@@ -4,6 +4,7 @@
 package io.mortise.protocol.kafka.handler;
 
 import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
+import io.mortise.protocol.kafka.coordinator.TransactionCoordinators;
 import io.mortise.protocol.kafka.session.Api;
 import io.mortise.protocol.kafka.session.ApiTable;
 import io.mortise.spi.protocol.Audit;
@@ -14,9 +15,14 @@ public final class Handlers {
 
     /** The table that is advertised and dispatched by. */
     public static ApiTable table(
-            Services services, FetchSessions sessions, GroupCoordinators groups, Audit audit) {
+            Services services,
+            FetchSessions sessions,
+            GroupCoordinators groups,
+            TransactionCoordinators transactions,
+            Audit audit) {
         ApiTable apis = new ApiTable();
-        apis.add(Api.PRODUCE, new ProduceHandler(services))
+        var calls = new TransactionCalls(transactions);
+        apis.add(Api.PRODUCE, new ProduceHandler(services, calls))
                 .add(Api.FETCH, new FetchHandler(services, sessions))
                 .add(Api.LIST_OFFSETS, new ListOffsetsHandler(services))
                 .add(Api.METADATA, new MetadataHandler(services))
@@ -31,7 +37,6 @@ public final class Handlers {
                 .add(
                         Api.DELETE_RECORDS,
                         new AuditedHandler<>(audit, new DeleteRecordsHandler(services)))
-                .add(Api.INIT_PRODUCER_ID, new InitProducerIdHandler(services))
                 .add(Api.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(services))
                 .add(Api.DESCRIBE_CONFIGS, new DescribeConfigsHandler(services, groups.configs()))
                 .add(
@@ -52,7 +57,27 @@ public final class Handlers {
                 .add(Api.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(services));
         addCluster(apis, services, groups);
         addGroups(apis, services, groups, audit);
+        addTransactions(apis, services, groups, calls, audit);
         return apis;
+    }
+
+    private static void addTransactions(
+            ApiTable apis,
+            Services services,
+            GroupCoordinators groups,
+            TransactionCalls calls,
+            Audit audit) {
+        apis.add(Api.INIT_PRODUCER_ID, new InitProducerIdHandler(calls))
+                .add(Api.ADD_PARTITIONS_TO_TXN, new AddPartitionsToTxnHandler(services, calls))
+                .add(Api.ADD_OFFSETS_TO_TXN, new AddOffsetsToTxnHandler(groups, calls))
+                .add(Api.END_TXN, new EndTxnHandler(calls))
+                .add(
+                        Api.WRITE_TXN_MARKERS,
+                        new AuditedHandler<>(audit, new WriteTxnMarkersHandler(services, calls)))
+                .add(Api.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(services, groups, calls))
+                .add(Api.DESCRIBE_PRODUCERS, new DescribeProducersHandler(services))
+                .add(Api.DESCRIBE_TRANSACTIONS, new DescribeTransactionsHandler(calls))
+                .add(Api.LIST_TRANSACTIONS, new ListTransactionsHandler(services, calls));
     }
 
     /** None of these changes anything, so none is audited. */

@@ -11,13 +11,19 @@ import org.apache.kafka.common.message.ProduceRequestData;
 /** Appends record batches as they are. */
 public final class ProduceHandler implements RequestHandler<ProduceRequestData> {
     private final Services services;
+    private final TransactionCalls transactions;
 
-    public ProduceHandler(Services services) {
+    ProduceHandler(Services services, TransactionCalls transactions) {
         this.services = services;
+        this.transactions = transactions;
     }
 
     @Override
     public void handle(Request<ProduceRequestData> request) {
-        new ProduceOperation(services, request).appendRest();
+        if (request.message().transactionalId() == null) {
+            new ProduceOperation(services, request, null).appendRest();
+        } else {
+            TransactionalProduce.start(services, transactions, request);
+        }
     }
 }

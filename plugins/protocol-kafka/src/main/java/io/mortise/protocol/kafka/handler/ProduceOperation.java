@@ -51,6 +51,7 @@ final class ProduceOperation implements Runnable {
     private final Services services;
     private final Request<ProduceRequestData> request;
     private final KafkaConnection connection;
+    private final @Nullable TransactionalProduce transaction;
     private final @Nullable AckLevel level;
     private final ProduceResponseData response = new ProduceResponseData();
     private final Placement placement = new Placement();
@@ -72,9 +73,13 @@ final class ProduceOperation implements Runnable {
     private boolean failed;
     private boolean stalled;
 
-    ProduceOperation(Services services, Request<ProduceRequestData> request) {
+    ProduceOperation(
+            Services services,
+            Request<ProduceRequestData> request,
+            @Nullable TransactionalProduce transaction) {
         this.services = services;
         this.request = request;
+        this.transaction = transaction;
         this.connection = request.connection();
         this.level = level(request.message().acks());
         this.topics = request.message().topicData().iterator();
@@ -95,6 +100,9 @@ final class ProduceOperation implements Runnable {
             if (!append(partitions.next())) {
                 return;
             }
+        }
+        if (transaction != null) {
+            transaction.leave();
         }
         request.releaseFrame();
         if (stalled) {
@@ -153,6 +161,9 @@ final class ProduceOperation implements Runnable {
         long now = services.clock().wallMillis();
         RecordRules rules = RecordRules.of(known, now);
         ProducedBatch.Fault fault = ProducedBatch.judge(bytes, request.version(), rules);
+        if (fault == null && bytes != null) {
+            fault = TransactionalProduce.judge(transaction, known, data.index(), bytes);
+        }
         if (fault != null || bytes == null) {
             return refuse(
                     fault == null ? Errors.INVALID_RECORD : fault.error(),

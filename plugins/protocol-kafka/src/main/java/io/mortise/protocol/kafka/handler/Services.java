@@ -4,6 +4,7 @@
 package io.mortise.protocol.kafka.handler;
 
 import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
+import io.mortise.protocol.kafka.coordinator.TransactionCoordinators;
 import io.mortise.protocol.kafka.mapping.TopicIds;
 import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.spi.TenantId;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param scheduler for what may block
  */
 public record Services(Broker broker, Scheduler scheduler, Clock clock, Settings settings) {
-    /** Kafka's own internal topic: shown to clients; the broker's others are not. */
+    /** Shown to clients, as the state of transactions is; the broker's other topics are not. */
     public static final String OFFSETS_TOPIC = GroupCoordinators.OFFSETS_TOPIC;
 
     /**
@@ -64,7 +65,9 @@ public record Services(Broker broker, Scheduler scheduler, Clock clock, Settings
     }
 
     static boolean visible(Topic topic) {
-        return !topic.internal() || topic.name().equals(OFFSETS_TOPIC);
+        return !topic.internal()
+                || topic.name().equals(OFFSETS_TOPIC)
+                || topic.name().equals(TransactionCoordinators.STATE_TOPIC);
     }
 
     private static @Nullable Topic visible(@Nullable Topic topic, TenantId tenant) {

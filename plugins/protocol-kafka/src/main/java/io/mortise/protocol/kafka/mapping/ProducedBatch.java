@@ -87,8 +87,9 @@ public final class ProducedBatch {
         if ((attributes & BatchHeader.CONTROL) != 0) {
             return invalid("a client may not append control batches");
         }
-        if ((attributes & BatchHeader.TRANSACTIONAL) != 0) {
-            return new Fault(Errors.INVALID_TXN_STATE, "transactions are not supported");
+        if ((attributes & BatchHeader.TRANSACTIONAL) != 0
+                && BatchHeader.producerId(batch, at) < 0) {
+            return invalid("a batch of a transaction needs a producer id");
         }
         return judgeNumbers(batch, at, attributes & BatchHeader.COMPRESSION_MASK, produceVersion);
     }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.kafka.session;
 
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
@@ -17,9 +19,12 @@ import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -31,6 +36,7 @@ import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -40,7 +46,9 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -69,6 +77,11 @@ public enum Api {
     DELETE_RECORDS(21, 0, 2, 2),
     INIT_PRODUCER_ID(22, 0, 5, 2),
     OFFSET_FOR_LEADER_EPOCH(23, 2, 4, 4),
+    ADD_PARTITIONS_TO_TXN(24, 0, 5, 3),
+    ADD_OFFSETS_TO_TXN(25, 0, 4, 3),
+    END_TXN(26, 0, 5, 3),
+    WRITE_TXN_MARKERS(27, 1, 2, 1),
+    TXN_OFFSET_COMMIT(28, 0, 5, 3),
     DESCRIBE_CONFIGS(32, 1, 4, 4),
     ALTER_CONFIGS(33, 0, 2, 2),
     ALTER_REPLICA_LOG_DIRS(34, 1, 2, 2),
@@ -84,6 +97,9 @@ public enum Api {
     DESCRIBE_QUORUM(55, 0, 2, 0),
     UPDATE_FEATURES(57, 0, 2, 0),
     DESCRIBE_CLUSTER(60, 0, 2, 0),
+    DESCRIBE_PRODUCERS(61, 0, 0, 0),
+    DESCRIBE_TRANSACTIONS(65, 0, 0, 0),
+    LIST_TRANSACTIONS(66, 0, 2, 0),
     CONSUMER_GROUP_HEARTBEAT(68, 0, 1, 0),
     CONSUMER_GROUP_DESCRIBE(69, 0, 1, 0),
     LIST_CONFIG_RESOURCES(74, 0, 1, 0),
@@ -159,6 +175,11 @@ public enum Api {
             case DELETE_RECORDS -> new DeleteRecordsRequestData();
             case INIT_PRODUCER_ID -> new InitProducerIdRequestData();
             case OFFSET_FOR_LEADER_EPOCH -> new OffsetForLeaderEpochRequestData();
+            case ADD_PARTITIONS_TO_TXN -> new AddPartitionsToTxnRequestData();
+            case ADD_OFFSETS_TO_TXN -> new AddOffsetsToTxnRequestData();
+            case END_TXN -> new EndTxnRequestData();
+            case WRITE_TXN_MARKERS -> new WriteTxnMarkersRequestData();
+            case TXN_OFFSET_COMMIT -> new TxnOffsetCommitRequestData();
             case DESCRIBE_CONFIGS -> new DescribeConfigsRequestData();
             case ALTER_CONFIGS -> new AlterConfigsRequestData();
             case ALTER_REPLICA_LOG_DIRS -> new AlterReplicaLogDirsRequestData();
@@ -174,6 +195,9 @@ public enum Api {
             case DESCRIBE_QUORUM -> new DescribeQuorumRequestData();
             case UPDATE_FEATURES -> new UpdateFeaturesRequestData();
             case DESCRIBE_CLUSTER -> new DescribeClusterRequestData();
+            case DESCRIBE_PRODUCERS -> new DescribeProducersRequestData();
+            case DESCRIBE_TRANSACTIONS -> new DescribeTransactionsRequestData();
+            case LIST_TRANSACTIONS -> new ListTransactionsRequestData();
             case CONSUMER_GROUP_HEARTBEAT -> new ConsumerGroupHeartbeatRequestData();
             case CONSUMER_GROUP_DESCRIBE -> new ConsumerGroupDescribeRequestData();
             case LIST_CONFIG_RESOURCES -> new ListConfigResourcesRequestData();

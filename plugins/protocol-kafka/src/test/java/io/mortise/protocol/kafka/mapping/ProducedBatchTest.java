@@ -103,10 +103,10 @@ class ProducedBatchTest {
     }
 
     @Test
-    void transactionsAreRefused() {
+    void aTransactionNeedsAProducerId() {
         ByteBuffer bad = copy(batch(CompressionType.NONE));
         bad.putShort(BatchHeader.ATTRIBUTES, (short) BatchHeader.TRANSACTIONAL);
-        assertThat(judge(stamped(bad))).isEqualTo(Errors.INVALID_TXN_STATE);
+        assertThat(judge(stamped(bad))).isEqualTo(Errors.INVALID_RECORD);
     }
 
     @Test

@@ -1,0 +1,428 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.protocol.kafka.coordinator;
+
+import io.mortise.protocol.kafka.coordinator.TransactionRules.Decision;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.Scheduler;
+
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
+import org.apache.kafka.coordinator.transaction.TxnTransitMetadata;
+import org.apache.kafka.server.common.TransactionVersion;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The transaction coordinator of one tenant. Any thread. Futures complete on the coordinator's
+ * thread, when what they tell is durable; errors are in the outcomes, as Kafka spells them.
+ *
+ * <p>Where Kafka answers CONCURRENT_TRANSACTIONS and has the client ask again after a pause, this
+ * lets the request wait for the markers of the transaction before.
+ */
+public final class Transactions implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
+
+    /** How long a request waits for markers, producer ids or a partition that is being loaded. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** How a request ended, and what the producer is to call itself from now on. */
+    public record Outcome(Errors error, long producerId, short producerEpoch) {
+        /** With neither id nor epoch. */
+        public static Outcome failed(Errors error) {
+            return new Outcome(error, RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH);
+        }
+    }
+
+    /**
+     * Whether a producer may write.
+     *
+     * @param gate entered, and to be left by the receiver; null unless the error is NONE
+     */
+    public record Admission(Errors error, @Nullable WriteGate gate) {}
+
+    private final TenantId tenant;
+    private final Topics topics;
+    private final Scheduler scheduler;
+    private final Clock clock;
+    private final TransactionSettings settings;
+    private final TransactionRuntime runtime;
+    private final TransactionRules rules;
+    private final TransactionMarkers markers;
+    private final TransactionProgress progress;
+    private final TransactionSweep sweep;
+    private final Elections elections;
+    private @Nullable Registration sweeps;
+    private volatile boolean closed;
+
+    /** Starts threads and loads {@code log}: the context class loader must be the plugin's. */
+    Transactions(
+            ProtocolContext context,
+            Topic log,
+            TransactionSettings settings,
+            GroupCoordinators groups,
+            ProducerIds producerIds,
+            TransactionMetrics metrics) {
+        this.tenant = log.tenant();
+        this.topics = context.broker().topics();
+        this.scheduler = context.scheduler();
+        this.clock = context.clock();
+        this.settings = settings;
+        this.runtime = new TransactionRuntime(new TopicCoordinatorLog(log), scheduler, clock);
+        this.rules = new TransactionRules(clock, producerIds::poll);
+        this.markers = new TransactionMarkers(tenant, topics, groups, scheduler);
+        this.progress = new TransactionProgress(runtime, rules, markers, metrics);
+        this.sweep =
+                new TransactionSweep(
+                        runtime, rules, progress, metrics, clock, settings.idExpirationMillis());
+        this.elections = new Elections(log, new Leadership(), scheduler);
+        elections.check();
+    }
+
+    private final class Leadership implements Elected {
+        @Override
+        public void onElection(int partition, int leaderEpoch) {
+            runtime.onElection(partition, leaderEpoch);
+        }
+
+        @Override
+        public void onResignation(int partition) {
+            runtime.onResignation(partition);
+            progress.closeGates(partition);
+        }
+    }
+
+    // Producers.
+
+    /** InitProducerId. */
+    public CompletableFuture<Outcome> init(TransactionalProducer producer, int timeoutMillis) {
+        if (producer.transactionalId().isEmpty() || (producer.id() < 0) != (producer.epoch() < 0)) {
+            return CompletableFuture.completedFuture(Outcome.failed(Errors.INVALID_REQUEST));
+        }
+        if (timeoutMillis <= 0 || timeoutMillis > settings.maxTimeoutMillis()) {
+            return CompletableFuture.completedFuture(
+                    Outcome.failed(Errors.INVALID_TRANSACTION_TIMEOUT));
+        }
+        return decide(
+                producer.transactionalId(), state -> rules.init(state, producer, timeoutMillis));
+    }
+
+    /** AddPartitionsToTxn and AddOffsetsToTxn, which producers of version 1 send. */
+    public CompletableFuture<Outcome> enlist(
+            TransactionalProducer producer, Collection<TopicPartition> partitions) {
+        return pass(
+                producer,
+                partitions,
+                state -> rules.enlist(state, producer, partitions, TransactionVersion.TV_1));
+    }
+
+    /** Whether all partitions are enlisted: TRANSACTION_ABORTABLE if not. */
+    public CompletableFuture<Outcome> verify(
+            TransactionalProducer producer, Collection<TopicPartition> partitions) {
+        return pass(producer, partitions, state -> rules.verify(state, producer, partitions));
+    }
+
+    /**
+     * The quick way of {@link #admit}: the gate, entered, if the partitions are known to be
+     * enlisted; otherwise null.
+     */
+    public @Nullable WriteGate enter(
+            TransactionalProducer producer, Collection<TopicPartition> partitions) {
+        WriteGate gate = progress.gate(producer.transactionalId());
+        return gate != null && gate.enter(producer, partitions) ? gate : null;
+    }
+
+    /**
+     * Lets a producer write to partitions of its transaction.
+     *
+     * @param enlist whether they become part of it by this (version 2), or have to be already
+     */
+    public CompletableFuture<Admission> admit(
+            TransactionalProducer producer, Collection<TopicPartition> partitions, boolean enlist) {
+        WriteGate gate = enter(producer, partitions);
+        if (gate != null) {
+            return CompletableFuture.completedFuture(new Admission(Errors.NONE, gate));
+        }
+        CompletableFuture<Outcome> asked =
+                enlist
+                        ? pass(
+                                producer,
+                                partitions,
+                                state ->
+                                        rules.enlist(
+                                                state,
+                                                producer,
+                                                partitions,
+                                                TransactionVersion.TV_2))
+                        : verify(producer, partitions);
+        return asked.thenApply(
+                outcome -> {
+                    if (outcome.error() != Errors.NONE) {
+                        return new Admission(outcome.error(), null);
+                    }
+                    WriteGate entered = enter(producer, partitions); // unless it has just ended
+                    return new Admission(
+                            entered == null ? Errors.CONCURRENT_TRANSACTIONS : Errors.NONE,
+                            entered);
+                });
+    }
+
+    /** As {@link #decide}; if the rule agrees, the transaction's gate admits the partitions. */
+    private CompletableFuture<Outcome> pass(
+            TransactionalProducer producer,
+            Collection<TopicPartition> partitions,
+            Function<@Nullable TxnTransitMetadata, Decision> rule) {
+        var gate = new AtomicReference<WriteGate>();
+        return decide(
+                        producer.transactionalId(),
+                        state -> {
+                            Decision decision = rule.apply(state);
+                            if (decision.outcome().error() == Errors.NONE) {
+                                gate.set(progress.open(producer));
+                            }
+                            return decision;
+                        })
+                .thenApply(
+                        outcome -> {
+                            if (outcome.error() == Errors.NONE) {
+                                gate.get().admit(partitions);
+                            }
+                            return outcome;
+                        });
+    }
+
+    /**
+     * EndTxn: answered when the decision is durable; the markers follow.
+     *
+     * @param raisesEpoch whether the producer keeps to version 2 (KIP-890)
+     */
+    public CompletableFuture<Outcome> end(
+            TransactionalProducer producer, boolean commit, boolean raisesEpoch) {
+        TransactionVersion version =
+                raisesEpoch ? TransactionVersion.TV_2 : TransactionVersion.TV_1;
+        return decide(
+                producer.transactionalId(), state -> rules.end(state, producer, commit, version));
+    }
+
+    private CompletableFuture<Outcome> decide(
+            String id, Function<@Nullable TxnTransitMetadata, Decision> rule) {
+        var question = new Question(id, rule);
+        question.run();
+        return question.answer;
+    }
+
+    /** A rule that is applied to an id's state, again while the answer would be "later". */
+    private final class Question implements Runnable {
+        private final CompletableFuture<Outcome> answer = new CompletableFuture<>();
+        private final long deadlineNanos = clock.nanoTime() + PATIENCE_NANOS;
+        private final String id;
+        private final Function<@Nullable TxnTransitMetadata, Decision> rule;
+
+        /** What the last try has to wait for. */
+        private volatile @Nullable CompletableFuture<Void> ending;
+
+        Question(String id, Function<@Nullable TxnTransitMetadata, Decision> rule) {
+            this.id = id;
+            this.rule = rule;
+        }
+
+        @Override
+        public void run() {
+            var _ =
+                    runtime.write(runtime.partitionFor(id), this::apply)
+                            .exceptionally(thrown -> Outcome.failed(errorOf(thrown)))
+                            .thenAccept(this::heard);
+        }
+
+        private CoordinatorResult<Outcome, CoordinatorRecord> apply(TransactionShard shard) {
+            TxnTransitMetadata state = shard.state(id);
+            Decision decision = rule.apply(state);
+            List<CoordinatorRecord> records = progress.step(id, state, decision.next());
+            ending = progress.ending(id);
+            return new CoordinatorResult<>(records, decision.outcome());
+        }
+
+        private void heard(Outcome outcome) {
+            long leftNanos = deadlineNanos - clock.nanoTime();
+            boolean concurrent = outcome.error() == Errors.CONCURRENT_TRANSACTIONS;
+            boolean later = concurrent || outcome.error() == Errors.COORDINATOR_LOAD_IN_PROGRESS;
+            CompletableFuture<Void> awaited = ending;
+            if (!later || leftNanos <= 0 || closed) {
+                answer.complete(outcome);
+            } else if (concurrent && awaited != null) {
+                Registration limit = scheduler.schedule(() -> answer.complete(outcome), leftNanos);
+                var _ = awaited.thenRun(() -> askAgain(limit));
+            } else {
+                scheduler.schedule(this, PAUSE_NANOS);
+            }
+        }
+
+        private void askAgain(Registration limit) {
+            limit.close();
+            if (!answer.isDone()) {
+                run();
+            }
+        }
+    }
+
+    /** What a client is told of a failure of the runtime; it looks for its coordinator again. */
+    public static Errors errorOf(Throwable thrown) {
+        Errors error = Errors.forException(thrown);
+        return switch (error) {
+            case COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR -> error;
+            case UNKNOWN_SERVER_ERROR, MESSAGE_TOO_LARGE -> {
+                LOG.error("the transaction coordinator failed", thrown);
+                yield Errors.UNKNOWN_SERVER_ERROR;
+            }
+            default -> Errors.COORDINATOR_NOT_AVAILABLE;
+        };
+    }
+
+    // Administration.
+
+    /** For DescribeTransactions and ListTransactions. */
+    public TransactionListing listing() {
+        return new TransactionListing(runtime, clock);
+    }
+
+    /**
+     * Aborts what a producer has open in a partition. If that belongs to a transaction that is
+     * known here, all of it ends, and one that is decided already ends as it was decided.
+     */
+    public CompletableFuture<Errors> abort(Partition partition, long producerId) {
+        var name = new TopicPartition(partition.topic().name(), partition.index());
+        return runtime.select(
+                        it -> it.producerId() == producerId && it.topicPartitions().contains(name))
+                .thenCompose(
+                        known ->
+                                known.isEmpty()
+                                        ? abortHanging(partition, name, producerId)
+                                        : decide(known.keySet().iterator().next(), rules::abort)
+                                                .thenApply(Outcome::error))
+                .exceptionally(Transactions::errorOf);
+    }
+
+    private CompletableFuture<Errors> abortHanging(
+            Partition partition, TopicPartition name, long producerId) {
+        return partition.producers().stream()
+                .filter(it -> it.id() == producerId && it.transactionStartOffset() >= 0)
+                .findAny()
+                .map(it -> markers.write(name, TransactionRecovery.abortOf(it)))
+                .orElseGet(() -> CompletableFuture.completedFuture(Errors.NONE));
+    }
+
+    // Start and stop.
+
+    /**
+     * Waits until the log is loaded and mends what {@link TransactionRecovery} finds, as far as
+     * that goes in a few seconds. Before anybody is served.
+     */
+    CompletableFuture<Void> recover() {
+        if (IntStream.range(0, runtime.partitions())
+                .anyMatch(it -> runtime.epoch(it) == TransactionRuntime.NOT_LEADING)) {
+            return CompletableFuture.completedFuture(
+                    null); // what is not known here may be known elsewhere
+        }
+        Collection<Topic> all = topics.all(tenant);
+        return CompletableFuture.allOf(
+                        all.stream()
+                                .map(it -> it.opened().toCompletableFuture())
+                                .toArray(CompletableFuture<?>[]::new))
+                .thenCompose(_ -> loaded())
+                .thenComposeAsync(
+                        states -> mend(TransactionRecovery.compare(states, all)),
+                        scheduler::execute);
+    }
+
+    private CompletableFuture<Map<String, TxnTransitMetadata>> loaded() {
+        Executor paused = task -> scheduler.schedule(task, PAUSE_NANOS);
+        return runtime.select(_ -> true)
+                .exceptionallyComposeAsync(
+                        thrown ->
+                                Errors.forException(thrown) == Errors.COORDINATOR_LOAD_IN_PROGRESS
+                                        ? loaded()
+                                        : CompletableFuture.failedFuture(thrown),
+                        paused);
+    }
+
+    private CompletableFuture<Void> mend(TransactionRecovery.Findings findings) {
+        long deadline = clock.nanoTime() + 6 * PATIENCE_NANOS;
+        BooleanSupplier wanted = () -> !closed && clock.nanoTime() - deadline < 0;
+        return CompletableFuture.allOf(
+                        findings.aborts().stream()
+                                .map(it -> markers.deliver(it.partition(), it.marker(), wanted))
+                                .toArray(CompletableFuture<?>[]::new))
+                .thenCompose(
+                        _ ->
+                                CompletableFuture.allOf(
+                                        findings.overtaken().stream()
+                                                .map(this::forget)
+                                                .toArray(CompletableFuture<?>[]::new)));
+    }
+
+    /** Ends its transaction; its next producer gets a new producer id. */
+    private CompletableFuture<Void> forget(String id) {
+        return decide(id, rules::abort)
+                .thenCompose(
+                        ended ->
+                                ended.error() != Errors.NONE
+                                        ? CompletableFuture.failedFuture(ended.error().exception())
+                                        : runtime.write(
+                                                runtime.partitionFor(id),
+                                                _ ->
+                                                        new CoordinatorResult<>(
+                                                                List.of(
+                                                                        TransactionRecords
+                                                                                .tombstone(id)))));
+    }
+
+    /** From now on time-outs hold, and what was prepared before the start is completed. */
+    synchronized void startSweeps() {
+        if (!closed) {
+            sweep.run();
+            sweeps = scheduler.repeat(sweep, TransactionSweep.INTERVAL_NANOS);
+        }
+    }
+
+    Stream<TransactionMetrics.Census> census() {
+        return sweep.census();
+    }
+
+    /** What is open stays open: the next start goes on with it. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+            if (sweeps != null) {
+                sweeps.close();
+            }
+        }
+        elections.close();
+        runtime.close();
+    }
+}

@@ -1,0 +1,99 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.protocol.kafka.handler;
+
+import io.mortise.protocol.kafka.coordinator.TransactionCoordinators;
+import io.mortise.protocol.kafka.coordinator.TransactionalProducer;
+import io.mortise.protocol.kafka.coordinator.Transactions;
+import io.mortise.protocol.kafka.coordinator.Transactions.Admission;
+import io.mortise.protocol.kafka.coordinator.Transactions.Outcome;
+import io.mortise.protocol.kafka.session.Request;
+
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** What the requests of transactional producers share: the right to their id, and a coordinator. */
+record TransactionCalls(TransactionCoordinators coordinators) {
+    /** Asks the coordinator of the client's tenant, if the client may use the id. Never fails. */
+    CompletableFuture<Outcome> call(
+            Request<?> request,
+            String id,
+            Function<Transactions, CompletableFuture<Outcome>> call) {
+        return TransactionAccess.write(request.connection().identity(), id)
+                ? callAllowed(request, call)
+                : CompletableFuture.completedFuture(
+                        Outcome.failed(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+    }
+
+    /** As {@link #call}, for who has checked rights itself. */
+    CompletableFuture<Outcome> callAllowed(
+            Request<?> request, Function<Transactions, CompletableFuture<Outcome>> call) {
+        return coordinator(request)
+                .thenCompose(call)
+                .exceptionally(thrown -> Outcome.failed(Transactions.errorOf(thrown)));
+    }
+
+    /**
+     * As {@link Transactions#admit}, if the client may use the id; complete at once if the
+     * partitions are known to be enlisted. Never fails.
+     */
+    CompletableFuture<Admission> admit(
+            Request<?> request,
+            TransactionalProducer producer,
+            Collection<TopicPartition> partitions,
+            boolean enlist) {
+        if (!TransactionAccess.write(request.connection().identity(), producer.transactionalId())) {
+            return CompletableFuture.completedFuture(
+                    new Admission(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null));
+        }
+        return coordinator(request)
+                .thenCompose(it -> it.admit(producer, partitions, enlist))
+                .exceptionally(thrown -> new Admission(Transactions.errorOf(thrown), null));
+    }
+
+    /** Starts it if need be. */
+    CompletableFuture<Transactions> coordinator(Request<?> request) {
+        return coordinators.of(Services.tenant(request.connection()));
+    }
+
+    /** Whether the client's tenant has ever had a transactional producer. */
+    boolean used(Request<?> request) {
+        return coordinators.exists(Services.tenant(request.connection()));
+    }
+
+    /**
+     * The error as a request's version knows it.
+     *
+     * @param fencedFrom first version with PRODUCER_FENCED (KIP-588)
+     */
+    static Errors known(Errors error, Request<?> request, int fencedFrom) {
+        return error == Errors.PRODUCER_FENCED && request.version() < fencedFrom
+                ? Errors.INVALID_PRODUCER_EPOCH
+                : error;
+    }
+
+    /**
+     * Why a producer may not write, as Produce and TxnOffsetCommit say it.
+     *
+     * @param abortableFrom first version with TRANSACTION_ABORTABLE (KIP-890)
+     * @param later what makes the client send that request again
+     */
+    static Errors ofWrite(Errors error, Request<?> request, int abortableFrom, Errors later) {
+        return switch (error) {
+            case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
+            case TRANSACTION_ABORTABLE ->
+                    request.version() < abortableFrom ? Errors.INVALID_TXN_STATE : error;
+            case CONCURRENT_TRANSACTIONS,
+                    COORDINATOR_LOAD_IN_PROGRESS,
+                    COORDINATOR_NOT_AVAILABLE,
+                    NOT_COORDINATOR ->
+                    later;
+            default -> error;
+        };
+    }
+}

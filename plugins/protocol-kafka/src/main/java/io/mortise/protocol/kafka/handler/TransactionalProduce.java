@@ -1,0 +1,182 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.protocol.kafka.handler;
+
+import io.mortise.protocol.kafka.coordinator.TransactionalProducer;
+import io.mortise.protocol.kafka.coordinator.Transactions.Admission;
+import io.mortise.protocol.kafka.coordinator.WriteGate;
+import io.mortise.protocol.kafka.mapping.ProducedBatch;
+import io.mortise.protocol.kafka.session.KafkaConnection;
+import io.mortise.protocol.kafka.session.Request;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.record.BatchHeader;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The transaction of one produce request. Its batches are appended inside the transaction's {@link
+ * WriteGate}. That is entered at once, unless a partition is new to the transaction: then the
+ * connection halts until the coordinator has answered, so that nothing overtakes. Event loop.
+ */
+final class TransactionalProduce {
+    private static final int WITH_ABORTABLE = 11;
+    private static final int ENLISTS = 12;
+
+    private static final ProducedBatch.Fault WITHOUT_ID =
+            new ProducedBatch.Fault(
+                    Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    "a batch of a transaction needs a transactional id in its request");
+
+    private final Services services;
+    private final Request<ProduceRequestData> request;
+    private final List<TopicPartition> partitions = new ArrayList<>();
+
+    /** Of the first batch of a transaction; null if there is none that could be appended. */
+    private @Nullable TransactionalProducer producer;
+
+    private Errors error = Errors.NONE;
+    private @Nullable WriteGate gate;
+
+    private TransactionalProduce(Services services, Request<ProduceRequestData> request) {
+        this.services = services;
+        this.request = request;
+    }
+
+    /** Serves a request that names a transactional id. */
+    static void start(
+            Services services, TransactionCalls calls, Request<ProduceRequestData> request) {
+        var transaction = new TransactionalProduce(services, request);
+        request.message().topicData().forEach(transaction::note);
+        transaction.enter(calls);
+    }
+
+    /** Notes what would be appended; the rest is refused when its turn comes. */
+    private void note(ProduceRequestData.TopicProduceData asked) {
+        Topic topic = services.find(request.connection(), asked.topicId(), asked.name());
+        if (topic == null
+                || topic.internal()
+                || !request.connection()
+                        .identity()
+                        .may(Operation.WRITE, ResourceType.TOPIC, topic.name())) {
+            return;
+        }
+        for (var data : asked.partitionData()) {
+            ByteBuffer batch = data.records() instanceof MemoryRecords it ? it.buffer() : null;
+            if (batch != null
+                    && transactional(batch)
+                    && data.index() >= 0
+                    && data.index() < topic.partitionCount()) {
+                partitions.add(new TopicPartition(topic.name(), data.index()));
+                if (producer == null) {
+                    int at = batch.position();
+                    producer =
+                            new TransactionalProducer(
+                                    request.message().transactionalId(),
+                                    BatchHeader.producerId(batch, at),
+                                    BatchHeader.producerEpoch(batch, at));
+                }
+            }
+        }
+    }
+
+    private static boolean transactional(ByteBuffer batch) {
+        return batch.remaining() >= BatchHeader.SIZE
+                && (BatchHeader.attributes(batch, batch.position()) & BatchHeader.TRANSACTIONAL)
+                        != 0;
+    }
+
+    private void enter(TransactionCalls calls) {
+        if (producer == null) {
+            append(new Admission(Errors.NONE, null));
+            return;
+        }
+        CompletableFuture<Admission> admission =
+                calls.admit(request, producer, partitions, request.version() >= ENLISTS);
+        if (admission.isDone()) {
+            append(admission.join());
+            return;
+        }
+        KafkaConnection connection = request.connection();
+        connection.stall();
+        var _ = admission.thenAccept(it -> connection.loop().execute(() -> goOn(it)));
+    }
+
+    private void goOn(Admission admission) {
+        KafkaConnection connection = request.connection();
+        try {
+            append(admission);
+        } catch (RuntimeException e) {
+            connection.fail("internal error"); // which leaves the gate
+            throw e;
+        }
+        connection.resume();
+    }
+
+    private void append(Admission admission) {
+        error = admission.error();
+        gate = admission.gate();
+        if (request.connection().closed()) {
+            leave();
+        } else {
+            request.onCancel(this::leave);
+            new ProduceOperation(services, request, this).appendRest();
+        }
+    }
+
+    /**
+     * Why a batch that is sound may not be appended, as far as transactions go; null if it may.
+     *
+     * @param of the request's transaction; null if it names none
+     */
+    static ProducedBatch.@Nullable Fault judge(
+            @Nullable TransactionalProduce of, Topic topic, int index, ByteBuffer batch) {
+        if (!transactional(batch)) {
+            return null;
+        }
+        return of == null ? WITHOUT_ID : of.judge(new TopicPartition(topic.name(), index), batch);
+    }
+
+    private ProducedBatch.@Nullable Fault judge(TopicPartition partition, ByteBuffer batch) {
+        if (error != Errors.NONE) {
+            return new ProducedBatch.Fault(
+                    TransactionCalls.ofWrite(
+                            error, request, WITH_ABORTABLE, Errors.NOT_ENOUGH_REPLICAS),
+                    error == Errors.TRANSACTION_ABORTABLE
+                            ? "the partition is not part of an open transaction of this producer"
+                            : error.message());
+        }
+        if (gate == null || producer == null || !gate.admits(partition)) {
+            return new ProducedBatch.Fault(
+                    Errors.UNKNOWN_TOPIC_OR_PARTITION, "the partition is newer than this request");
+        }
+        boolean same =
+                BatchHeader.producerId(batch, batch.position()) == producer.id()
+                        && BatchHeader.producerEpoch(batch, batch.position()) == producer.epoch();
+        return same
+                ? null
+                : new ProducedBatch.Fault(
+                        Errors.INVALID_PRODUCER_ID_MAPPING,
+                        "the batches of one request are of one producer id and epoch");
+    }
+
+    /** Nothing more will be appended: markers may follow. */
+    void leave() {
+        WriteGate entered = gate;
+        gate = null;
+        if (entered != null) {
+            entered.leave();
+        }
+    }
+}

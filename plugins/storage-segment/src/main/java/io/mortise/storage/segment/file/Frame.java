@@ -124,12 +124,13 @@ public final class Frame {
      * The first index from {@code from} on where a whole header of a known type may lie; -1 if
      * there is none. Each start searches the unused megabytes of the commit log with it.
      *
-     * @param bytes on the heap, from index 0 of their array
+     * @param bytes on the heap
      */
     static int find(ByteBuffer bytes, int from) {
         byte[] array = bytes.array();
+        int type = bytes.arrayOffset() + TYPE;
         for (int at = from, last = bytes.limit() - SIZE; at <= last; at++) {
-            if (array[at + TYPE] >= DATA && array[at + TYPE] <= BEGIN) {
+            if (array[at + type] >= DATA && array[at + type] <= BEGIN) {
                 return at;
             }
         }

@@ -48,7 +48,9 @@ final class IdleSinkPositions {
      */
     Map<String, String> read() {
         Map<SinkPartition, Long> positions =
-                keptThere() ? withTask((task, known) -> known) : new SinkPositions(group).read();
+                keptThere()
+                        ? withTask((task, known) -> known)
+                        : SinkPositions.offsets(new SinkPositions(group).read());
         Map<String, String> shown = new TreeMap<>();
         for (SinkPartition partition : partitions()) { // not dead letters, nor topics of the past
             Long next = positions.get(partition);
@@ -80,7 +82,8 @@ final class IdleSinkPositions {
             withTask(
                     (task, known) -> {
                         Map<SinkPartition, Long> offsets = new HashMap<>();
-                        next.forEach((name, position) -> offsets.put(name, position.next()));
+                        next.forEach(
+                                (name, position) -> offsets.put(name, position.next().offset()));
                         task.moveTo(offsets);
                         return known;
                     });

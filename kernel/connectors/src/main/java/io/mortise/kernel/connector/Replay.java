@@ -46,7 +46,7 @@ final class Replay {
      */
     boolean over(List<SinkReader> readers) {
         for (int i = 0; i < ends.size(); i++) {
-            if (readers.get(i).position() < ends.get(i)) {
+            if (readers.get(i).position().offset() < ends.get(i)) {
                 return false;
             }
         }

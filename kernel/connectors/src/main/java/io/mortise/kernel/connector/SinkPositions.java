@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -38,18 +39,28 @@ final class SinkPositions {
     /**
      * A position to keep.
      *
-     * @param next offset
      * @param leaderEpoch under which there were records up to it
      */
-    record Position(long next, int leaderEpoch) {}
+    record Position(LogPosition next, int leaderEpoch) {
+        Position(long offset, int leaderEpoch) {
+            this(LogPosition.at(offset), leaderEpoch);
+        }
+    }
+
+    /** The offsets at which these positions lie, as people see them. */
+    static Map<SinkPartition, Long> offsets(Map<SinkPartition, LogPosition> positions) {
+        Map<SinkPartition, Long> offsets = new HashMap<>();
+        positions.forEach((partition, position) -> offsets.put(partition, position.offset()));
+        return offsets;
+    }
 
     /**
-     * The next offset of each partition that has one.
+     * The position of each partition that has one.
      *
      * @throws RefusedException they are not known now
      */
-    Map<SinkPartition, Long> read() {
-        Map<SinkPartition, Long> positions = new HashMap<>();
+    Map<SinkPartition, LogPosition> read() {
+        Map<SinkPartition, LogPosition> positions = new HashMap<>();
         group.services()
                 .positions()
                 .read(definition.tenant(), definition.name())
@@ -58,9 +69,9 @@ final class SinkPositions {
     }
 
     /**
-     * @param fields offset, id of the topic, leader epoch
+     * @param fields offset, id of the topic, leader epoch; in a transaction, how far within
      */
-    private void read(String name, String[] fields, Map<SinkPartition, Long> positions) {
+    private void read(String name, String[] fields, Map<SinkPartition, LogPosition> positions) {
         int dash = name.lastIndexOf('-');
         int index = Integer.parseInt(name.substring(dash + 1));
         Topic topic = topic(name.substring(0, dash));
@@ -68,9 +79,13 @@ final class SinkPositions {
             return;
         }
         long next = Long.parseLong(fields[0]);
+        long within = fields.length > 3 ? Long.parseLong(fields[3]) : LogPosition.OUTSIDE;
         Partition partition = topic.partition(index);
         if (partition != null) {
             long end = partition.endOffsetOf(Integer.parseInt(fields[2])).endOffset();
+            if (end >= 0 && end <= next) {
+                within = LogPosition.OUTSIDE; // its marker is gone
+            }
             if (end >= 0 && end < next) {
                 LOG.warn(
                         "Connector {}: {} lost its records {} to {} in a crash; they had been"
@@ -82,7 +97,7 @@ final class SinkPositions {
                 next = end;
             }
         }
-        positions.put(new SinkPartition(topic.name(), index), next);
+        positions.put(new SinkPartition(topic.name(), index), new LogPosition(next, within));
     }
 
     /**
@@ -135,11 +150,17 @@ final class SinkPositions {
                     if (topic != null) {
                         texts.put(
                                 partition.topic() + "-" + partition.partition(),
-                                position.next() + " " + topic.id() + " " + position.leaderEpoch());
+                                text(position, topic));
                     }
                 });
         return group.services()
                 .positions()
                 .write(definition.tenant(), definition.name(), epoch, texts);
+    }
+
+    private static String text(Position position, Topic topic) {
+        LogPosition next = position.next();
+        String text = next.offset() + " " + topic.id() + " " + position.leaderEpoch();
+        return next.inTransaction() ? text + " " + next.within() : text;
     }
 }

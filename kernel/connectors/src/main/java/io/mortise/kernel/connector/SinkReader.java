@@ -2,14 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
-import io.mortise.kernel.delivery.BlockingCursor;
-import io.mortise.kernel.delivery.MessageBatches;
+import io.mortise.kernel.delivery.BlockingMessages;
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.Decompressor;
 import io.mortise.kernel.record.HeaderCursor;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
@@ -29,7 +28,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Reads one partition for a sink, decoded. What one read brings beyond a full batch waits for the
@@ -41,8 +43,7 @@ final class SinkReader {
     private static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
 
     private final Partition partition;
-    private final BlockingCursor cursor;
-    private final MessageBatches messages;
+    private final BlockingMessages log;
     private final RecordCursor records = new RecordCursor();
     private final HeaderCursor headers = new HeaderCursor();
     private final Decompressor decompressor =
@@ -55,29 +56,31 @@ final class SinkReader {
 
     private int taken;
 
-    /** One past the last record that was in a batch. */
-    private long handedOver;
+    /** Of the records of transactions that were read and are not safe: their markers, by offset. */
+    private final Map<Long, Long> markers = new LinkedHashMap<>();
 
-    private volatile long safe;
+    /** The offset of the last record that was in a batch; -1 once all of them are safe. */
+    private long lastHanded = -1;
 
-    /** Of the last batch that was read; -1 if none was. */
-    private int leaderEpoch = -1;
+    private volatile LogPosition safe;
 
     /**
+     * @param byOffset see {@link io.mortise.spi.connector.SinkConnector#needsOffsetOrder}
      * @param letters whose the partition's records are; null if they are no dead letters
      */
     SinkReader(
             Partition partition,
+            boolean byOffset,
             Scheduler scheduler,
-            long position,
+            LogPosition position,
             @Nullable DeadLetters letters) {
         this.partition = partition;
-        this.cursor = new BlockingCursor(partition, scheduler, position, FETCH_BYTES, this::lost);
-        this.messages = new MessageBatches(partition);
+        this.log =
+                new BlockingMessages(
+                        partition, byOffset, scheduler, position, FETCH_BYTES, this::lost);
         this.letters = letters;
         this.name = new SinkPartition(partition.topic().name(), partition.index());
-        this.handedOver = position;
-        this.safe = position;
+        this.safe = log.position();
     }
 
     SinkPartition name() {
@@ -88,19 +91,24 @@ final class SinkReader {
         return partition;
     }
 
-    /** What lies below this offset is in the other system, or nothing for it to have. */
-    long position() {
+    /** What comes before is in the other system, or nothing for it to have. */
+    LogPosition position() {
         return safe;
+    }
+
+    /** The first offset that may still be needed. */
+    long neededFrom() {
+        return Math.min(safe.recordOffset(), log.neededFrom());
     }
 
     /** Under which there were records up to the position. */
     int leaderEpoch() {
-        return leaderEpoch;
+        return log.leaderEpoch();
     }
 
     /** Records between the position and what may be read. */
     long lag() {
-        return Math.max(0, cursor.end() - safe);
+        return Math.max(0, log.end() - safe.recordOffset());
     }
 
     /**
@@ -114,7 +122,7 @@ final class SinkReader {
         if (taken == waiting.size()) {
             waiting.clear();
             taken = 0;
-            if (cursor.position() >= cursor.end()) {
+            if (log.position().offset() >= log.end()) {
                 return false;
             }
             read(batch);
@@ -128,43 +136,49 @@ final class SinkReader {
 
     private void hand(SinkRecord record, SinkBatch batch) {
         batch.add(record);
-        handedOver = record.offset() + 1;
+        lastHanded = record.offset();
     }
 
     private void read(SinkBatch batch) throws ReadRefusedException, IOException {
-        try (FetchedBatches fetched = fetch()) {
-            messages.begin(fetched);
-            for (FetchedBatches.Part part : fetched.parts()) {
-                decode(((FetchedBatches.Memory) part).bytes(), batch);
-            }
-            cursor.moveTo(fetched.nextOffset());
+        try {
+            log.read((bytes, index, from, marker) -> decode(bytes, index, from, marker, batch));
+        } catch (RefusedException e) {
+            throw new ReadRefusedException(e);
         }
     }
 
-    /**
-     * The other system has all that was handed over below an offset.
-     *
-     * @param next {@link Long#MAX_VALUE}: all of it
-     */
+    /** The other system has all that was handed over. */
+    void allSafe() {
+        lastHanded = -1;
+        safeBefore(taken == waiting.size() ? log.position() : before(waiting.get(taken).offset()));
+    }
+
+    /** It has what was handed over up to the record at {@code next - 1}. */
     void safeUpTo(long next) {
-        if (next < handedOver) {
-            safe = Math.max(safe, next);
-        } else {
-            safe = taken == waiting.size() ? cursor.position() : waiting.get(taken).offset();
+        Long marker = markers.get(next - 1);
+        LogPosition behind = marker == null ? LogPosition.at(next) : new LogPosition(marker, next);
+        if (settled() || behind.compareTo(before(lastHanded)) > 0) {
+            allSafe();
+        } else if (behind.compareTo(safe) > 0) {
+            safeBefore(behind);
         }
+    }
+
+    private void safeBefore(LogPosition position) {
+        safe = position;
+        Iterator<Long> offsets = markers.keySet().iterator();
+        while (offsets.hasNext() && before(offsets.next()).compareTo(position) < 0) {
+            offsets.remove();
+        }
+    }
+
+    private LogPosition before(long offset) {
+        return LogPosition.before(offset, markers.getOrDefault(offset, offset));
     }
 
     /** Whether all that was handed over is safe: then what the log holds for nobody is passed. */
     boolean settled() {
-        return safe >= handedOver;
-    }
-
-    private FetchedBatches fetch() throws ReadRefusedException {
-        try {
-            return cursor.read();
-        } catch (RefusedException e) {
-            throw new ReadRefusedException(e);
-        }
+        return lastHanded < 0;
     }
 
     private void lost(long from, long to) {
@@ -177,19 +191,8 @@ final class SinkReader {
         }
     }
 
-    private void decode(ByteBuf bytes, SinkBatch into) throws IOException {
-        int index = bytes.readerIndex();
-        while (index < bytes.writerIndex()) {
-            leaderEpoch = BatchFormat.leaderEpoch(bytes, index);
-            decodeBatch(bytes, index, into);
-            index += BatchFormat.sizeBytes(bytes, index);
-        }
-    }
-
-    private void decodeBatch(ByteBuf bytes, int index, SinkBatch into) throws IOException {
-        if (!messages.holds(bytes, index)) {
-            return;
-        }
+    private void decode(ByteBuf bytes, int index, long from, long marker, SinkBatch into)
+            throws IOException {
         boolean brokerBuilt = BatchFormat.brokerBuilt(bytes, index);
         ByteBuf plain =
                 BatchFormat.compression(bytes, index) == 0
@@ -200,7 +203,11 @@ final class SinkReader {
         }
         try {
             records.reset(bytes, index, plain, plain.readerIndex(), plain.writerIndex());
-            add(brokerBuilt, index, bytes, into);
+            add(brokerBuilt, from, marker, into);
+            if (records.malformed()) {
+                throw new IOException(unreadable(bytes, index, "malformed records"));
+            }
+            records.clear();
         } finally {
             plain.release();
         }
@@ -214,14 +221,16 @@ final class SinkReader {
                 .writeBytes(bytes, index + BatchFormat.HEADER_BYTES, length);
     }
 
-    private void add(boolean brokerBuilt, int index, ByteBuf batch, SinkBatch into)
-            throws IOException {
+    private void add(boolean brokerBuilt, long from, long marker, SinkBatch into) {
         while (records.next()) {
-            if (records.offset() >= cursor.position()) {
+            if (records.offset() >= from) {
                 List<Header> found = headers(brokerBuilt);
                 String origin = letters == null ? partition.topic().name() : letters.origin(found);
                 if (origin != null) {
                     SinkRecord record = record(origin, found);
+                    if (marker >= 0) {
+                        markers.put(record.offset(), marker);
+                    }
                     if (into.full()) {
                         waiting.add(record);
                     } else {
@@ -230,10 +239,6 @@ final class SinkReader {
                 }
             }
         }
-        if (records.malformed()) {
-            throw new IOException(unreadable(batch, index, "malformed records"));
-        }
-        records.clear();
     }
 
     private SinkRecord record(String origin, List<Header> found) {

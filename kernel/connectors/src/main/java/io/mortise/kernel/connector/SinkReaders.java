@@ -4,6 +4,7 @@ package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.SinkPositions.Position;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -38,6 +39,7 @@ final class SinkReaders implements AutoCloseable {
     private final TaskGroup group;
     private final TaskThread thread;
     private final boolean keptHere;
+    private final boolean byOffset;
     private final int mostRecords;
     private final long lingerNanos;
     private final List<SinkReader> readers = new ArrayList<>();
@@ -53,11 +55,13 @@ final class SinkReaders implements AutoCloseable {
     /**
      * @param thread woken when there is more to read
      * @param keptHere whether the broker keeps the positions
+     * @param byOffset whether offsets have to rise
      */
-    SinkReaders(TaskGroup group, TaskThread thread, boolean keptHere) {
+    SinkReaders(TaskGroup group, TaskThread thread, boolean keptHere, boolean byOffset) {
         this.group = group;
         this.thread = thread;
         this.keptHere = keptHere;
+        this.byOffset = byOffset;
         Settings broker = group.settings().broker();
         this.mostRecords = (int) broker.integer(ConnectorSettings.BATCH_RECORDS);
         this.lingerNanos =
@@ -67,21 +71,27 @@ final class SinkReaders implements AutoCloseable {
     /**
      * Begins to read partitions.
      *
-     * @param positions the next offset of each; from the start where there is none
+     * @param positions where each goes on; from the start where there is none
      * @param of whose dead letters these are; null if they are none
      * @throws RefusedException a position is beyond the end
      */
     List<SinkReader> add(
             List<Partition> partitions,
-            Map<SinkPartition, Long> positions,
+            Map<SinkPartition, LogPosition> positions,
             @Nullable DeadLetters of) {
         List<SinkReader> added = new ArrayList<>();
         for (Partition partition : partitions) {
-            long position = position(partition, positions);
-            var reader = new SinkReader(partition, group.services().scheduler(), position, of);
+            LogPosition position = position(partition, positions);
+            var reader =
+                    new SinkReader(
+                            partition,
+                            byOffset || of != null,
+                            group.services().scheduler(),
+                            position,
+                            of);
             added.add(reader);
             readers.add(reader);
-            holds.add(partition.hold(position, Policy.DROP_OLDEST, this::overtaken));
+            holds.add(partition.hold(reader.neededFrom(), Policy.DROP_OLDEST, this::overtaken));
             registrations.add(
                     partition.onAdvance(
                             Visibility.COMMITTED, Runnable::run, moved -> thread.wake()));
@@ -89,11 +99,12 @@ final class SinkReaders implements AutoCloseable {
         return added;
     }
 
-    private long position(Partition partition, Map<SinkPartition, Long> positions) {
+    private LogPosition position(Partition partition, Map<SinkPartition, LogPosition> positions) {
         SinkPartition name = new SinkPartition(partition.topic().name(), partition.index());
         long first = partition.logStartOffset();
         long end = partition.highWatermark();
-        long wanted = positions.getOrDefault(name, first);
+        LogPosition position = positions.getOrDefault(name, LogPosition.at(first));
+        long wanted = position.offset();
         if (wanted > end && !keptHere) {
             throw new RefusedException(
                     Reason.OFFSET_OUT_OF_RANGE,
@@ -110,7 +121,7 @@ final class SinkReaders implements AutoCloseable {
                     partition.logId(),
                     end,
                     wanted - 1);
-            return end;
+            return LogPosition.at(end);
         }
         if (wanted < first) {
             LOG.warn(
@@ -122,7 +133,7 @@ final class SinkReaders implements AutoCloseable {
                     wanted,
                     first - 1);
         }
-        return Math.max(wanted, first);
+        return wanted < first ? LogPosition.at(first) : position;
     }
 
     private CompletionStage<Void> overtaken(Partition partition, long from, long to) {
@@ -178,15 +189,15 @@ final class SinkReaders implements AutoCloseable {
         Map<SinkPartition, Position> moved = new HashMap<>();
         for (int i = 0; i < readers.size(); i++) {
             SinkReader reader = readers.get(i);
-            long before = reader.position();
+            LogPosition before = reader.position();
             if (safe == null || reader.settled()) {
-                reader.safeUpTo(Long.MAX_VALUE);
-            } else {
-                reader.safeUpTo(safe.getOrDefault(reader.name(), before));
+                reader.allSafe();
+            } else if (safe.containsKey(reader.name())) {
+                reader.safeUpTo(safe.get(reader.name()));
             }
-            if (reader.position() > before) {
+            if (reader.position().compareTo(before) > 0) {
                 moved.put(reader.name(), new Position(reader.position(), reader.leaderEpoch()));
-                holds.get(i).moveTo(reader.position());
+                holds.get(i).moveTo(reader.neededFrom());
             }
         }
         return moved;

@@ -70,7 +70,7 @@ final class SinkRunner implements TaskRunner {
                     new PartitionLag(
                             partition.topic().name(),
                             partition.index(),
-                            reader.position(),
+                            reader.position().offset(),
                             reader.lag()));
         }
         return new TaskStatus(

@@ -5,6 +5,7 @@ package io.mortise.kernel.connector;
 import io.mortise.kernel.connector.SinkPositions.Position;
 import io.mortise.kernel.connector.convert.SinkConversion;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -50,6 +51,8 @@ final class SinkWork implements TaskThread.Work {
 
     private final @Nullable PositionWriter keeper;
 
+    private final boolean byOffset;
+
     private SinkReaders readers;
 
     /** Handed over by a call that failed: only the positions will tell what became of them. */
@@ -74,7 +77,8 @@ final class SinkWork implements TaskThread.Work {
         this.kept = connector.keepsPositions(context.settings()) ? null : new SinkPositions(group);
         this.keeper =
                 kept == null ? null : new PositionWriter(kept, definition.name(), context.epoch());
-        this.readers = new SinkReaders(group, thread, kept != null);
+        this.byOffset = kept == null || connector.needsOffsetOrder(context.settings());
+        this.readers = new SinkReaders(group, thread, kept != null, byOffset);
         Settings broker = group.settings().broker();
         this.conversion =
                 new SinkConversion(
@@ -130,9 +134,9 @@ final class SinkWork implements TaskThread.Work {
     }
 
     private void carry(List<Partition> partitions) throws Exception {
-        Map<SinkPartition, Long> positions = begin(partitions);
+        Map<SinkPartition, LogPosition> positions = begin(partitions);
         Replay replay = progress.replay();
-        try (SinkReaders opened = new SinkReaders(group, thread, kept != null)) {
+        try (SinkReaders opened = new SinkReaders(group, thread, kept != null, byOffset)) {
             readers = opened;
             List<SinkReader> dead =
                     replay == null
@@ -155,7 +159,7 @@ final class SinkWork implements TaskThread.Work {
     }
 
     /** Connects, and finds where to go on. */
-    private Map<SinkPartition, Long> begin(List<Partition> partitions) throws Exception {
+    private Map<SinkPartition, LogPosition> begin(List<Partition> partitions) throws Exception {
         List<SinkPartition> names =
                 partitions.stream()
                         .map(it -> new SinkPartition(it.topic().name(), it.index()))
@@ -169,9 +173,10 @@ final class SinkWork implements TaskThread.Work {
                                             .requireSameTopics(
                                                     context.epoch(), partitions, theirs)));
         }
-        Map<SinkPartition, Long> positions = new HashMap<>(kept == null ? Map.of() : kept.read());
-        positions.putAll(theirs);
-        count(positions);
+        Map<SinkPartition, LogPosition> positions =
+                new HashMap<>(kept == null ? Map.of() : kept.read());
+        theirs.forEach((partition, next) -> positions.put(partition, LogPosition.at(next)));
+        count(SinkPositions.offsets(positions));
         return positions;
     }
 
@@ -276,8 +281,7 @@ final class SinkWork implements TaskThread.Work {
     private void lookHowFar(List<Partition> partitions) {
         try {
             task.stop();
-            Map<SinkPartition, Long> positions = begin(partitions);
-            readers.settle(positions);
+            readers.settle(SinkPositions.offsets(begin(partitions)));
         } catch (Exception e) {
             LOG.debug("Connector {}: nobody knows how far it came", definition.name(), e);
         }

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.connector.SinkReader.ReadRefusedException;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.OpenSecurity;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.LocalMetadataLog;
@@ -226,7 +227,7 @@ final class ConnectorNode implements AutoCloseable {
             Await.until(
                     "nothing is open",
                     () -> partition.lastStableOffset() == partition.logEndOffset());
-            var reader = new SinkReader(partition, scheduler, 0, null);
+            var reader = new SinkReader(partition, true, scheduler, LogPosition.at(0), null);
             try {
                 var batch = new SinkBatch(Integer.MAX_VALUE);
                 while (reader.take(batch)) {

@@ -45,6 +45,8 @@ class MemorySystem implements ConnectorProvider, SinkConnector {
     /** Whether it does. */
     boolean keepsPositions;
 
+    boolean needsOffsetOrder = true;
+
     /** The text that it never takes. */
     volatile String bad = "bad";
 
@@ -101,6 +103,11 @@ class MemorySystem implements ConnectorProvider, SinkConnector {
     @Override
     public boolean keepsPositions(Settings settings) {
         return keepsPositions;
+    }
+
+    @Override
+    public boolean needsOffsetOrder(Settings settings) {
+        return needsOffsetOrder;
     }
 
     @Override

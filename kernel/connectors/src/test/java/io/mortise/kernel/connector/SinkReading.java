@@ -6,6 +6,7 @@ package io.mortise.kernel.connector;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.connector.SinkReader.ReadRefusedException;
+import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.runtime.Scheduler;
 
@@ -19,7 +20,13 @@ public final class SinkReading {
 
     /** Begins at the start of {@code partition}, all of which is in memory. */
     public SinkReading(Partition partition, Scheduler scheduler) {
-        reader = new SinkReader(partition, scheduler, partition.logStartOffset(), null);
+        reader =
+                new SinkReader(
+                        partition,
+                        true,
+                        scheduler,
+                        LogPosition.at(partition.logStartOffset()),
+                        null);
     }
 
     /** The values of all records so far. */

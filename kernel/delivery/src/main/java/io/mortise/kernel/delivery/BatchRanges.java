@@ -7,7 +7,7 @@ import java.util.Arrays;
 /**
  * The ranges of offsets in which the batches of one open transaction lie, so that a reader who goes
  * back for them need not read what others wrote in between. Bounded: where there are too many, the
- * closest are joined, and what lies between these is read in vain. Used on one loop.
+ * closest are joined, and what lies between these is read in vain. One thread at a time.
  */
 final class BatchRanges {
     /** They take 16 bytes each. */

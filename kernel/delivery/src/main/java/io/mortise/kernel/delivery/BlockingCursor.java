@@ -30,7 +30,7 @@ public final class BlockingCursor implements LogCursor.Reader {
 
     private final LogCursor cursor;
     private final Lost lost;
-    private final int fetchBytes;
+    private int fetchBytes;
     private CompletableFuture<FetchedBatches> answer = new CompletableFuture<>();
     private volatile long position;
 
@@ -39,8 +39,18 @@ public final class BlockingCursor implements LogCursor.Reader {
      */
     public BlockingCursor(
             Partition partition, Scheduler scheduler, long position, int fetchBytes, Lost lost) {
+        this(partition, Visibility.STABLE, scheduler, position, fetchBytes, lost);
+    }
+
+    BlockingCursor(
+            Partition partition,
+            Visibility sees,
+            Scheduler scheduler,
+            long position,
+            int fetchBytes,
+            Lost lost) {
         var here = new LoopTurn(Runnable::run, ByteBufAllocator.DEFAULT);
-        this.cursor = new LogCursor(here, scheduler, partition, Visibility.STABLE, this);
+        this.cursor = new LogCursor(here, scheduler, partition, sees, this);
         this.position = position;
         this.fetchBytes = fetchBytes;
         this.lost = lost;
@@ -76,6 +86,13 @@ public final class BlockingCursor implements LogCursor.Reader {
         } catch (CompletionException failed) {
             throw failed.getCause() instanceof RefusedException refused ? refused : failed;
         }
+    }
+
+    /** The same from anywhere, and so much. */
+    FetchedBatches read(long offset, int maxBytes) {
+        position = offset;
+        fetchBytes = maxBytes;
+        return read();
     }
 
     @Override

@@ -212,7 +212,7 @@ public final class CatchUpReader implements LogCursor.Reader {
             feed.awaitChange(this, end);
             return false;
         }
-        int bytes = order.beginRead();
+        int bytes = order.beginRead(LogReader.STEP_BYTES);
         if (select() && !order.inTransaction()) {
             long before = next();
             order.doneBelow(nextWanted(before));

@@ -17,7 +17,7 @@ import java.util.Map;
  * One reader's way through a log in the order in which messages become visible. It passes over the
  * batches of transactions; at a commit marker it goes back to the transaction's first record, shows
  * that producer's batches up to the marker, and goes on behind it. So an open transaction holds
- * back nothing, and a {@link LogPosition} is all that has to be kept. Used on one loop.
+ * back nothing, and a {@link LogPosition} is all that has to be kept. One thread at a time.
  */
 final class CommitOrder {
     /** The commit marker at {@code offset}. */
@@ -82,6 +82,11 @@ final class CommitOrder {
         return inside == null ? offset : within;
     }
 
+    /** The first batch that it passed over and may come back to; {@link Long#MAX_VALUE}: none. */
+    long firstPassed() {
+        return passed.values().stream().mapToLong(it -> it.next(0)).min().orElse(Long.MAX_VALUE);
+    }
+
     /** Whether {@link #next} lies back in a transaction. */
     boolean back() {
         return inside != null;
@@ -98,9 +103,9 @@ final class CommitOrder {
      * Begins a read, and says how much to ask for. While it jumps about in the log, that is twice
      * what was of use last time: so what is read stays in proportion to what is shown.
      */
-    int beginRead() {
+    int beginRead(int mostBytes) {
         int earned = wentBack ? usedBytes : Math.max(usedBytes, stepBytes);
-        stepBytes = (int) Math.clamp(2L * earned, 1, LogReader.STEP_BYTES);
+        stepBytes = (int) Math.clamp(2L * earned, 1, mostBytes);
         usedBytes = 0;
         wentBack = inside != null;
         return stepBytes;

@@ -219,7 +219,8 @@ public final class Feed implements Runnable, LogCursor.Reader {
         skipDone(end);
         cursor.passOverGone(order.next());
         while (committed() < end && budget > 0) {
-            FetchedBatches batches = cursor.read(order.next(), order.beginRead());
+            FetchedBatches batches =
+                    cursor.read(order.next(), order.beginRead(LogReader.STEP_BYTES));
             if (batches == null) {
                 return budget;
             }

@@ -80,6 +80,11 @@ final class AmqpSink implements SinkConnector {
     }
 
     @Override
+    public boolean needsOffsetOrder(Settings settings) {
+        return false;
+    }
+
+    @Override
     public SinkTask task(TaskContext context) {
         return new AmqpSinkTask(context);
     }

@@ -97,6 +97,11 @@ final class KafkaSink implements SinkConnector {
     }
 
     @Override
+    public boolean needsOffsetOrder(Settings settings) {
+        return settings.flag(TRANSACTIONS);
+    }
+
+    @Override
     public SinkTask task(TaskContext context) {
         return new KafkaSinkTask(context);
     }

@@ -63,6 +63,11 @@ final class MqttSink implements SinkConnector {
     }
 
     @Override
+    public boolean needsOffsetOrder(Settings settings) {
+        return false;
+    }
+
+    @Override
     public SinkTask task(TaskContext context) {
         return new MqttSinkTask(context);
     }

@@ -113,6 +113,11 @@ public final class HttpSink implements SinkConnector {
     }
 
     @Override
+    public boolean needsOffsetOrder(Settings settings) {
+        return false;
+    }
+
+    @Override
     public SinkTask task(TaskContext context) {
         return new HttpSinkTask(context);
     }

@@ -2,12 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.protocol;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.plugin.Definitions;
 import io.mortise.spi.plugin.PluginContext;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
+import io.mortise.spi.transaction.Transaction;
 
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -20,6 +23,15 @@ public interface ProtocolContext extends PluginContext {
 
     /** The queues of this node. */
     Queues queues();
+
+    /**
+     * Begins a transaction over topics and queues.
+     *
+     * @throws io.mortise.spi.RefusedException UNSUPPORTED: this broker has none
+     */
+    default Transaction beginTransaction() {
+        throw new RefusedException(Reason.UNSUPPORTED, "this broker has no transactions");
+    }
 
     /** What the plugin keeps of its clients' definitions. */
     Definitions definitions();

@@ -66,6 +66,7 @@ import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.topic.TopicLogs;
+import io.mortise.kernel.transaction.PluginTransactions;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -86,8 +87,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -420,7 +423,8 @@ final class BrokerLifecycle implements AutoCloseable {
                         new Postings(served, scheduler, files.below("postings"), metrics.kernel()),
                         Postings::close);
         var logged = new DeliveryServices(served, opened(security), clock, scheduler, postings);
-        Positions positions = openPositions(logged);
+        var positions = new Positions(logged, new StateCounters(metrics.kernel()));
+        CompletionStage<Void> positionsRead = positions.start();
         var transactions =
                 new Transactions(positions, metadata::allocateProducerIds, TRANSACTION_NANOS);
         var held =
@@ -430,7 +434,9 @@ final class BrokerLifecycle implements AutoCloseable {
         DeliveryServices services = logged.with(held);
         ConnectorRuntime connectors = openConnectors(positions, transactions);
         var queues = opened(new QueueRegistry(services, metrics.kernel()), QueueRegistry::close);
-        SessionRegistry sessions = openSessions(services, queues);
+        var ofPlugins = new PluginTransactions(services, positions, transactions);
+        SessionRegistry sessions =
+                openSessions(services, queues, () -> ofPlugins.start(positionsRead, queues));
         NodeBroker node =
                 new NodeBroker(
                         directory.clusterId(),
@@ -465,7 +471,14 @@ final class BrokerLifecycle implements AutoCloseable {
                         new MetadataUsers(metadata), new AccessRules(metadata), opened(security));
         var offered =
                 new ProtocolServices(
-                        environment, node, queues, access, admin.audit(), listeners, protocols);
+                        environment,
+                        node,
+                        queues,
+                        ofPlugins::begin,
+                        access,
+                        admin.audit(),
+                        listeners,
+                        protocols);
         plugins.register(ProtocolActivator.protocols(offered, loops));
         plugins.register(ProtocolActivator.admins(offered, admin, console()));
         Set<PluginKind> serving =
@@ -489,19 +502,6 @@ final class BrokerLifecycle implements AutoCloseable {
                 .sys(sessions.sys(), options.config().monitoring(), version());
     }
 
-    private Positions openPositions(DeliveryServices services) {
-        var positions = new Positions(services, new StateCounters(metrics.kernel()));
-        positions
-                .start()
-                .whenComplete(
-                        (done, failed) -> {
-                            if (failed != null) {
-                                LOG.error("Positions of connectors cannot be read", failed);
-                            }
-                        });
-        return positions;
-    }
-
     private ConnectorRuntime openConnectors(Positions positions, Transactions transactions) {
         return opened(
                 new ConnectorRuntime(
@@ -513,14 +513,18 @@ final class BrokerLifecycle implements AutoCloseable {
                 ConnectorRuntime::close);
     }
 
-    private SessionRegistry openSessions(DeliveryServices services, QueueRegistry queues)
+    private SessionRegistry openSessions(
+            DeliveryServices services,
+            QueueRegistry queues,
+            Supplier<CompletionStage<Void>> startQueues)
             throws IOException {
         var sessions =
                 opened(
                         new SessionRegistry(
                                 services, queues, random, metrics.kernel(), openStateIndex()),
                         SessionRegistry::close);
-        queues.start()
+        startQueues
+                .get()
                 .thenCompose(done -> sessions.start())
                 .whenComplete(
                         (done, failed) -> {

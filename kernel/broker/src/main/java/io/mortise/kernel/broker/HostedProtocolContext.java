@@ -17,6 +17,7 @@ import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
+import io.mortise.spi.transaction.Transaction;
 
 /** What a protocol plugin is given. */
 class HostedProtocolContext extends HostedContext implements ProtocolContext {
@@ -41,6 +42,11 @@ class HostedProtocolContext extends HostedContext implements ProtocolContext {
     @Override
     public final Queues queues() {
         return services.queues();
+    }
+
+    @Override
+    public final Transaction beginTransaction() {
+        return services.transactions().get();
     }
 
     @Override

@@ -8,12 +8,16 @@ import io.mortise.spi.broker.Broker;
 import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
+import io.mortise.spi.transaction.Transaction;
+
+import java.util.function.Supplier;
 
 /** What protocol and admin plugins are given of the broker. */
 record ProtocolServices(
         PluginEnvironment environment,
         Broker broker,
         Queues queues,
+        Supplier<Transaction> transactions,
         AccessControl accessControl,
         Audit audit,
         Listeners listeners,

@@ -27,6 +27,7 @@ import io.mortise.spi.broker.Broker;
 import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
+import io.mortise.spi.transaction.Transaction;
 
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +122,7 @@ final class HostHarness implements AutoCloseable {
                                 environment,
                                 absent(Broker.class),
                                 absent(Queues.class),
+                                () -> absent(Transaction.class),
                                 absent(AccessControl.class),
                                 absent(Audit.class),
                                 listeners,

@@ -125,10 +125,11 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
 
     @Override
     public void wish(ConsumerCommands.Kind kind, long number) {
-        if (closed) {
+        if (closed && kind != ConsumerCommands.Kind.RESERVE) {
             return;
         }
         switch (kind) {
+            case RESERVE -> reserve(end.nextReservation());
             case ACKNOWLEDGE -> acknowledge(unsettled.find(number));
             case ACKNOWLEDGE_UP_TO -> acknowledgeUpTo(number);
             case RELEASE -> comeBack(unsettled.find(number), ReturnReason.RELEASED);
@@ -173,6 +174,20 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
             long offset = unsettled.offset(at);
             settle(at).reject(offset);
         }
+    }
+
+    private void reserve(ConsumerEnd.Reservation wanted) {
+        var reserved = new ReservedMessages(queue);
+        for (long tag : wanted.tags()) {
+            int at = closed ? -1 : unsettled.find(tag);
+            if (at < 0) {
+                reserved.missed();
+            } else {
+                long offset = unsettled.offset(at);
+                reserved.add(settle(at), offset);
+            }
+        }
+        queue.notes().whenDurable(_ -> wanted.answer().complete(reserved));
     }
 
     private MessageSource settle(int at) {

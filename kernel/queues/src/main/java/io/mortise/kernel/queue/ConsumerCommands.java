@@ -23,6 +23,8 @@ final class ConsumerCommands {
         FAIL,
         /** Tag. */
         REJECT,
+        /** No number: the next of {@link ConsumerEnd#nextReservation}. */
+        RESERVE,
         /** Milliseconds, for the next. */
         RENEW_FOR,
         /** Tag. */

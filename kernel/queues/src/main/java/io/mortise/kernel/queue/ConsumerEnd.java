@@ -17,8 +17,10 @@ import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 
 /** A consumer's end on its own loop: shows it its messages, and tells the lane what it wants. */
@@ -26,6 +28,11 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     private final ConsumerSpec spec;
     private final QueueListener listener;
     private final ConsumerCommands commands = new ConsumerCommands();
+
+    private final ConcurrentLinkedQueue<Reservation> reservations = new ConcurrentLinkedQueue<>();
+
+    /** Messages that a transaction wants to acknowledge. */
+    record Reservation(Collection<Long> tags, CompletableFuture<ReservedMessages> answer) {}
 
     /** Set before anything is shown. */
     private @Nullable AttachedConsumer attached;
@@ -53,6 +60,19 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
 
     void attach(AttachedConsumer lanes) {
         attached = lanes;
+    }
+
+    /** See {@link ReservedMessages#of}. */
+    CompletableFuture<ReservedMessages> reserve(Collection<Long> tags) {
+        var reservation = new Reservation(tags, new CompletableFuture<>());
+        reservations.add(reservation);
+        want(ConsumerCommands.Kind.RESERVE, 0);
+        return reservation.answer;
+    }
+
+    /** On the lane, once for each command. */
+    Reservation nextReservation() {
+        return reservations.remove();
     }
 
     ConsumerSpec spec() {

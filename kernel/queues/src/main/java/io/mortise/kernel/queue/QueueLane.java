@@ -21,8 +21,10 @@ import io.mortise.spi.broker.Topics.TopicSpec;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -55,6 +57,7 @@ final class QueueLane {
     private final TimerService<Timed> times;
     private final TimerService<Timed> durations;
     private final LaneRetention holds = new LaneRetention(this);
+    private final Set<QueuedMessage> reserved = new HashSet<>();
     private final TenantId tenant;
     private final StateLog<QueueRecord> log;
     private final Map<StateLog.Shard<QueueRecord>, IdleMark> idleMarks = new ConcurrentHashMap<>();
@@ -182,5 +185,10 @@ final class QueueLane {
     /** Runs a task here after a while. Any thread. */
     void later(Runnable task, long nanos) {
         services.scheduler().schedule(() -> execute(task), nanos);
+    }
+
+    /** What is in {@link ReservedMessages} now. */
+    Set<QueuedMessage> reserved() {
+        return reserved;
     }
 }

@@ -66,6 +66,11 @@ final class QueueNotes {
         return more;
     }
 
+    /** The queue's, in the log. */
+    String key() {
+        return key;
+    }
+
     /** The queue is new; {@code then} is told once it is durable. */
     void begin(Confirmation then) {
         whenDurable(then);

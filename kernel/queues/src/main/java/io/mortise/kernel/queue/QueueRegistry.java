@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +34,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * The queues of this node. {@link #start} finds what an earlier run kept; until then, and after
@@ -72,16 +74,30 @@ public final class QueueRegistry implements Queues, AutoCloseable {
 
     /** Replays what was kept; the stage completes when queues may be declared. */
     public CompletionStage<Void> start() {
-        return log.open().thenCompose(_ -> begin());
+        return start(CompletableFuture.completedFuture(List.of()));
     }
 
-    private CompletionStage<Void> begin() {
+    /**
+     * The same, without messages that were acknowledged by transactions of an earlier run. The
+     * stage completes when that is durable, too.
+     */
+    public CompletionStage<Void> start(CompletionStage<List<QueuedMessage>> acknowledged) {
+        return log.open().thenCompose(_ -> acknowledged).thenCompose(this::begin);
+    }
+
+    private CompletionStage<Void> begin(List<QueuedMessage> acknowledged) {
+        Map<String, List<QueuedMessage>> byQueue =
+                acknowledged.stream().collect(Collectors.groupingBy(QueuedMessage::queue));
         events.live(this::noteAgain);
         for (StateLog.Shard<QueueRecord> shard : log.shards()) {
-            log.each(shard, (key, record) -> resume(key, record.take()));
+            log.each(
+                    shard,
+                    (key, record) ->
+                            resume(key, record.take(), byQueue.getOrDefault(key, List.of())));
         }
         log.onReload(shard -> {}, this::noteAgain);
         return resumed()
+                .thenCompose(_ -> noted(byQueue.keySet()))
                 .thenRun(
                         () -> {
                             tidying = services.scheduler().repeat(this::tidy, TIDY_NANOS);
@@ -97,8 +113,22 @@ public final class QueueRegistry implements Queues, AutoCloseable {
                         .toArray(CompletableFuture<?>[]::new));
     }
 
-    private void resume(String key, @Nullable StoredQueue stored) {
+    /** Has queues note all of themselves. */
+    private CompletionStage<Void> noted(Collection<String> keys) {
+        List<CompletableFuture<Void>> all = new ArrayList<>();
+        for (NamedQueue queue : keys.stream().map(queues::get).filter(Objects::nonNull).toList()) {
+            var durable = new CompletableFuture<Void>();
+            queue.noteAgain();
+            queue.whenDurable(_ -> durable.complete(null));
+            all.add(durable);
+        }
+        return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void resume(
+            String key, @Nullable StoredQueue stored, List<QueuedMessage> acknowledged) {
         if (stored != null) {
+            acknowledged.forEach(stored::acknowledge);
             NamedQueue made = make(key, stored.spec, stored.source);
             queues.put(key, made);
             made.resume(stored);

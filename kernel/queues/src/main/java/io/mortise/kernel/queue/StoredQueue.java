@@ -123,6 +123,14 @@ final class StoredQueue {
         this.spec = spec;
     }
 
+    /** Does nothing if that is known already. */
+    void acknowledge(QueuedMessage message) {
+        Place place = places.get(message.partition());
+        if (place != null && !place.idle) {
+            place.acknowledge(message.offset());
+        }
+    }
+
     void change(QueueOptions options) {
         spec = new QueueSpec(spec.tenant(), spec.name(), true, options, spec.attributes());
     }

@@ -51,6 +51,12 @@ final class Stragglers {
         if (next(offset) != offset) {
             return; // it was settled meanwhile
         }
+        QueueReader queue = backlog.queue();
+        if (queue.lane()
+                .reserved()
+                .contains(new QueuedMessage(queue.notes().key(), backlog.key(), offset))) {
+            return; // a transaction names it by this place; it is copied again later
+        }
         DeadLetters dead = backlog.deadLetters();
         to.active().inFlight().came(there, Math.abs(active.inFlight().returns(offset)));
         if (dead != null && dead.contains(offset)) {

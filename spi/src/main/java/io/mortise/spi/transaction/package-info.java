@@ -1,0 +1,11 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+/** Transactions for plugins: records of several topics and acknowledgements of queues as one. */
+@NullMarked
+@Version("0.1.0")
+@Export
+package io.mortise.spi.transaction;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

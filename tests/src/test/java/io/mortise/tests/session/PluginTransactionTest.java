@@ -1,0 +1,295 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.OpenSecurity;
+import io.mortise.kernel.position.Positions;
+import io.mortise.kernel.position.Transactions;
+import io.mortise.kernel.postings.Postings;
+import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.state.LogScan;
+import io.mortise.kernel.state.StateCounters;
+import io.mortise.kernel.transaction.PluginTransactions;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Broker.ProducerIdBlock;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.queue.ConsumerSpec;
+import io.mortise.spi.queue.Queue;
+import io.mortise.spi.queue.QueueConsumer;
+import io.mortise.spi.queue.QueueDelivery;
+import io.mortise.spi.queue.QueueListener;
+import io.mortise.spi.queue.QueueOptions;
+import io.mortise.spi.queue.QueueSpec;
+import io.mortise.spi.testing.FakeClock;
+import io.mortise.spi.testing.FakeScheduler;
+import io.mortise.spi.testing.TestMetrics;
+import io.mortise.spi.testing.VolatileFileLayer;
+import io.mortise.spi.transaction.Transaction;
+import io.netty.buffer.Unpooled;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
+
+/**
+ * A plugin takes numbers from a queue and writes each to three topics, in one transaction. On the
+ * segment engine, over files that forget at a crash what was not forced.
+ */
+@ExtendWith(IgnoredLeaks.class)
+final class PluginTransactionTest {
+    private static final List<String> OUTPUTS = List.of("a", "b", "c");
+    private static final long MILLI = 1_000_000;
+
+    private final FakeClock clock = new FakeClock();
+    private final FakeScheduler scheduler = new FakeScheduler(clock);
+    private final SegmentTopics storage = new SegmentTopics(clock, scheduler, 1);
+    private long lastProducerId;
+    private QueueRegistry queues;
+    private PluginTransactions transactions;
+
+    PluginTransactionTest() {
+        storage.addTopic("in", 1);
+        OUTPUTS.forEach(name -> storage.addTopic(name, 1));
+        run(100);
+        await(open());
+        var spec =
+                new QueueSpec(
+                        TenantId.DEFAULT,
+                        "q",
+                        true,
+                        QueueOptions.DEFAULT.withDeliveryLimit(-1),
+                        Map.of());
+        await(queues.declare(spec, List.of(new AddressFilter("in/#")), scheduler::execute));
+    }
+
+    private CompletionStage<Void> open() {
+        var metrics = new TestMetrics();
+        var postings = new Postings(storage.topics(), scheduler, new VolatileFileLayer(), metrics);
+        var services =
+                new DeliveryServices(
+                        storage.topics(), new OpenSecurity(), clock, scheduler, postings);
+        var positions = new Positions(services, new StateCounters(metrics));
+        queues = new QueueRegistry(services, metrics);
+        transactions =
+                new PluginTransactions(
+                        services,
+                        positions,
+                        new Transactions(
+                                positions,
+                                () ->
+                                        CompletableFuture.completedFuture(
+                                                new ProducerIdBlock(++lastProducerId, 1)),
+                                5_000 * MILLI));
+        return transactions.start(positions.start(), queues);
+    }
+
+    private CompletionStage<Void> crash() {
+        scheduler.clear();
+        storage.crash();
+        return open();
+    }
+
+    private void run(long millis) {
+        scheduler.advanceNanos(millis * MILLI);
+    }
+
+    private <T> T await(CompletionStage<T> stage) {
+        var future = stage.toCompletableFuture();
+        for (int i = 0; i < 10_000 && !future.isDone(); i++) {
+            run(1);
+        }
+        assertThat(future).isDone();
+        return future.join();
+    }
+
+    private Topic topic(String name) {
+        return Objects.requireNonNull(storage.topics().find(TenantId.DEFAULT, name));
+    }
+
+    private Queue queue() {
+        return Objects.requireNonNull(queues.find(TenantId.DEFAULT, "q"));
+    }
+
+    private void add(Transaction to, String topic, long number) {
+        to.append(
+                topic(topic), 0, new byte[] {'k'}, Unpooled.buffer().writeLong(number), List.of());
+    }
+
+    private void enqueue(long from, long to) {
+        Transaction transaction = transactions.begin();
+        LongStream.range(from, to).forEach(number -> add(transaction, "in", number));
+        await(transaction.commit());
+    }
+
+    /** Keeps what it is given, or passes it on at once. */
+    private final class Worker implements QueueListener {
+        private final QueueConsumer consumer =
+                queue().consume(new ConsumerSpec(scheduler::execute, 4, 0, true), this);
+        private final Map<Long, Long> tags = new LinkedHashMap<>();
+        private final boolean busy;
+
+        Worker(boolean busy) {
+            this.busy = busy;
+        }
+
+        @Override
+        public boolean deliver(QueueDelivery delivery) {
+            long number = delivery.stored().payload().slice().readLong();
+            tags.put(number, delivery.tag());
+            if (busy) {
+                passOn(number).commit();
+            }
+            return true;
+        }
+
+        Transaction passOn(long number) {
+            Transaction transaction = transactions.begin();
+            OUTPUTS.forEach(name -> add(transaction, name, number));
+            transaction.acknowledge(consumer, tags.remove(number));
+            return transaction;
+        }
+
+        @Override
+        public void closed(Refusal reason) {
+            throw new AssertionError(reason);
+        }
+    }
+
+    /** What readers of committed transactions find. */
+    private List<Long> read(String topic) {
+        Partition partition = Objects.requireNonNull(topic(topic).partition(0));
+        assertThat(partition.lastStableOffset())
+                .as("nothing is open")
+                .isEqualTo(partition.logEndOffset());
+        List<Long> found = new ArrayList<>();
+        var done = new CompletableFuture<Boolean>();
+        new LogScan(
+                        partition,
+                        scheduler,
+                        0,
+                        (_, value, _, _) -> found.add(value.getLong(0)),
+                        (_, _) -> {},
+                        it -> done.complete(it == null))
+                .start();
+        assertThat(await(done)).isTrue();
+        return found;
+    }
+
+    /** The steps are rounds of the disk; the broker dies behind each, and during its recovery. */
+    @Test
+    void allOrNothingAtEveryCrashPoint() {
+        int committed = 0;
+        int points = 40;
+        for (long number = 0; number < points; number++) {
+            enqueue(number, number + 1);
+            var worker = new Worker(false);
+            run(10);
+            var commit = worker.passOn(number).commit().toCompletableFuture();
+            scheduler.advanceNanos(number * 100_000);
+            boolean acknowledged = commit.isDone();
+            crash();
+            scheduler.advanceNanos(number % 8 * 300_000);
+            await(crash());
+            var next = new Worker(false);
+            run(300);
+
+            boolean counts = !next.tags.containsKey(number);
+            assertThat(counts || !acknowledged).as("what was acknowledged counts").isTrue();
+            for (String output : OUTPUTS) {
+                assertThat(read(output).contains(number))
+                        .as("%s at point %d", output, number)
+                        .isEqualTo(counts);
+            }
+            if (counts) {
+                committed++;
+            } else {
+                await(next.passOn(number).commit());
+            }
+            next.consumer.close();
+        }
+        assertThat(committed).as("both outcomes were seen").isBetween(5, points - 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1, 2})
+    void eachNumberCountsOnceThoughTheBrokerDiesAndDisksFail(long seed) {
+        var random = new Random(seed);
+        int count = 300;
+        enqueue(0, count);
+        new Worker(true);
+        for (int i = 0; i < 30; i++) {
+            scheduler.advanceNanos(random.nextLong(6 * MILLI));
+            if (random.nextInt(4) == 0) {
+                storage.failSoon(random);
+                run(random.nextInt(400));
+            } else {
+                await(crash());
+                new Worker(true);
+            }
+        }
+        storage.heal();
+        run(20_000);
+        for (String output : OUTPUTS) {
+            assertThat(read(output))
+                    .containsExactlyInAnyOrderElementsOf(
+                            LongStream.range(0, count).boxed().toList());
+        }
+        assertThat(await(queue().counts(scheduler::execute)).ready()).isZero();
+    }
+
+    @Test
+    void aMessageThatWentBackFailsItsTransaction() {
+        enqueue(0, 1);
+        var worker = new Worker(false);
+        run(10);
+        worker.consumer.release(worker.tags.get(0L));
+        assertThatThrownBy(() -> await(worker.passOn(0).commit()))
+                .hasMessageContaining("not its consumer's any more");
+        assertThat(read("a")).isEmpty();
+    }
+
+    @Test
+    void aConsumerMayCloseBehindItsCommit() {
+        enqueue(0, 1);
+        var worker = new Worker(false);
+        run(10);
+        CompletionStage<Void> commit = worker.passOn(0).commit();
+        worker.consumer.close();
+        var next = new Worker(false);
+        await(commit);
+        run(10);
+        assertThat(next.tags).isEmpty();
+        assertThat(read("a")).containsExactly(0L);
+    }
+
+    @Test
+    void aDeletedTopicFailsItAndTheMessageComesAgain() {
+        enqueue(0, 1);
+        var worker = new Worker(false);
+        run(10);
+        Transaction transaction = worker.passOn(0);
+        await(storage.topics().delete(topic("c").id()));
+        assertThatThrownBy(() -> await(transaction.commit())).hasMessageContaining("deleted");
+        run(300);
+        assertThat(worker.tags).containsKey(0L);
+        assertThat(read("a")).isEmpty();
+    }
+}

@@ -36,8 +36,8 @@ public final class HeaderNames {
     public static final String PRIORITY = "m.p";
 
     /**
-     * Queues do not deliver it before: milliseconds since 1970, eight bytes, big endian. Readers of
-     * the log see it at once.
+     * A {@code Publisher} has the message held until then: milliseconds since 1970, eight bytes,
+     * big endian.
      */
     public static final String DUE = "m.d";
 

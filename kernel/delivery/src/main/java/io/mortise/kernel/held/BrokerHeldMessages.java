@@ -100,10 +100,15 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         metrics.gauge(
                 "mortise_held_messages",
                 "Messages that wait until they are due or committed",
-                () -> holding instanceof Holding now ? now.size() : 0);
+                this::size);
         if (any()) {
             lane.execute(this::open);
         }
+    }
+
+    private double size() {
+        Holding now = holding;
+        return now == null ? 0 : now.size();
     }
 
     private boolean any() {
@@ -145,7 +150,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     }
 
     private static long bytes(HeldMessage message) {
-        long bytes = HeldRecords.length(message.key()) + HeldRecords.length(message.value());
+        long bytes = (long) HeldRecords.length(message.key()) + HeldRecords.length(message.value());
         for (HeldMessage.Property header : message.headers()) {
             bytes += 8 + header.name().length() + HeldRecords.length(header.value());
         }
@@ -270,7 +275,8 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         var call = new Call<>(work, new CompletableFuture<>());
         lane.execute(
                 () -> {
-                    if (holding instanceof Holding now) {
+                    Holding now = holding;
+                    if (now != null) {
                         call.run(now);
                     } else if (over != null) {
                         call.answer.completeExceptionally(over.asException());
@@ -337,7 +343,8 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     }
 
     private void stopHolding() {
-        if (holding instanceof Holding now) {
+        Holding now = holding;
+        if (now != null) {
             now.close();
         }
         holding = null;
@@ -369,7 +376,8 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
 
         @Override
         public void deleted(Topic topic) {
-            if (holding instanceof Holding now) {
+            Holding now = holding;
+            if (now != null) {
                 now.dropOfDeletedTopics();
             }
         }

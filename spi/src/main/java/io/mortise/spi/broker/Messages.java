@@ -4,6 +4,7 @@ package io.mortise.spi.broker;
 
 import io.mortise.spi.security.Principal;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -32,6 +33,11 @@ public interface Messages {
      * @param loop single-threaded; the listener is told there, never before this returns
      */
     MessageReader read(Partition partition, long offset, Executor loop, Listener listener);
+
+    /** Messages by partition and offset; null if this broker keeps no logs. */
+    default @Nullable Records records() {
+        return null;
+    }
 
     /** Who reads. Every call is made on the reader's loop and must not block. */
     @ConsumerType

@@ -22,8 +22,8 @@ import java.util.zip.GZIPInputStream;
 public final class Decompressor {
     static final int GZIP = 1;
     static final int SNAPPY = 2;
-    static final int LZ4 = 3;
-    static final int ZSTD = 4;
+    public static final int LZ4 = 3;
+    public static final int ZSTD = 4;
     private static final int CHUNK_BYTES = 16 * 1024;
 
     private final ByteBufAllocator allocator;
@@ -56,7 +56,8 @@ public final class Decompressor {
         return decompress(BatchFormat.compression(batch, index), batch, from, length);
     }
 
-    private @Nullable ByteBuf decompress(int codec, ByteBuf source, int from, int length) {
+    /** The same for bytes that are no batch; {@code codec} as in a batch's attributes. */
+    public @Nullable ByteBuf decompress(int codec, ByteBuf source, int from, int length) {
         fault = BatchFault.NONE;
         ByteBuf out = allocator.heapBuffer(Math.min(maxBytes, Math.max(256, 4 * length)), maxBytes);
         boolean done = false;

@@ -9,6 +9,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.MessageReader;
 import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Records;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.security.Principal;
@@ -39,6 +40,11 @@ public final class BrokerMessages implements Messages {
                     Reason.NOT_READY, "publishing is not possible yet, or no more");
         }
         return new PlainPublisher(contexts, principal, host, loop, publishable);
+    }
+
+    @Override
+    public Records records() {
+        return contexts.records();
     }
 
     @Override

@@ -4,6 +4,7 @@
 package io.mortise.kernel.delivery;
 
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Records;
 import io.mortise.spi.runtime.Clock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -24,6 +25,7 @@ public final class LoopContexts {
     private final DeliveryLoops loops;
     private final ByteBufAllocator buffers;
     private final Clock clock;
+    private final Records records;
     private final RetainedSink retained;
     private final ExactlyOnceGate exactlyOnce;
     private final Map<Key, LoopContext> contexts = new ConcurrentHashMap<>();
@@ -36,6 +38,12 @@ public final class LoopContexts {
         this.clock = services.clock();
         this.retained = retained;
         this.exactlyOnce = exactlyOnce;
+        this.records = new PartitionRecords(services);
+    }
+
+    /** For readers and writers that need no context. */
+    Records records() {
+        return records;
     }
 
     /** Counts one more user; called on the loop. */

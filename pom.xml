@@ -31,6 +31,7 @@
         <module>plugins/amqp-wire</module>
         <module>plugins/amqp-management</module>
         <module>plugins/protocol-amqp</module>
+        <module>plugins/protocol-rocketmq</module>
         <module>plugins/storage-segment</module>
         <module>plugins/storage-memory</module>
         <module>plugins/storage-rocksdb</module>
@@ -328,6 +329,11 @@
             <dependency>
                 <groupId>io.mortise</groupId>
                 <artifactId>mortise-protocol-amqp</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-protocol-rocketmq</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
             <dependency>

@@ -119,6 +119,11 @@
             </dependency>
             <dependency>
                 <groupId>io.mortise</groupId>
+                <artifactId>mortise-protocol-rocketmq</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
                 <artifactId>mortise-storage-segment</artifactId>
                 <version>${mortise.version}</version>
             </dependency>

@@ -68,6 +68,17 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-protocol-rocketmq</artifactId>
+            <scope>runtime</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-storage-segment</artifactId>
             <scope>runtime</scope>
             <exclusions>

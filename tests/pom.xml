@@ -87,6 +87,11 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-protocol-rocketmq</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-storage-segment</artifactId>
             <scope>test</scope>
         </dependency>

@@ -38,6 +38,7 @@ listeners:
   amqp: {enabled: true, port: 5672}
   amqps: {enabled: false, port: 5671, protocol: amqp, tlsSecret: ""}
   amqp-management: {enabled: false, port: 15672}
+  rocketmq: {enabled: false, port: 9876}
   admin: {enabled: true, port: 8080}
 
 # Addresses of the pod that listeners bind; ["::"] in a cluster with IPv6.

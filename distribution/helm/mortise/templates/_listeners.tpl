@@ -2,7 +2,7 @@
 Copyright 2026 the Mortise authors
 SPDX-License-Identifier: Apache-2.0
 */ -}}
-{{- /* The enabled listeners as YAML, each with its protocol, whether that is HTTP, and what Kafka advertises. */ -}}
+{{- /* The enabled listeners as YAML, each with its protocol, whether that is HTTP, and what Kafka and RocketMQ advertise. */ -}}
 {{- define "mortise.listeners" -}}
 {{- $enabled := dict -}}
 {{- range $name, $given := .Values.listeners -}}
@@ -12,7 +12,7 @@ SPDX-License-Identifier: Apache-2.0
 {{-     $pages := has $protocol (list "admin" "amqp-management" "amqp-prometheus" "kafka-connect") -}}
 {{-     $_ := set $it "protocol" $protocol -}}
 {{-     $_ = set $it "http" (or $pages (not (empty (dig "settings" "websocket" false $it)))) -}}
-{{-     if and (eq $protocol "kafka") (not $it.advertised) -}}
+{{-     if and (has $protocol (list "kafka" "rocketmq")) (not $it.advertised) -}}
 {{-       if $it.ingress -}}
 {{-         $_ = set $it "advertised" (printf "%s:443" $it.ingress.host) -}}
 {{-       else if not $it.external -}}

@@ -51,6 +51,9 @@ listeners:
 #  amqp-prometheus:                  # metrics by RabbitMQ's names, for its dashboards
 #    bind: [127.0.0.1, "::1"]
 #    port: 15692
+#  rocketmq:                         # name server and broker in one
+#    bind: [127.0.0.1, "::1"]
+#    port: 9876                      # without this line, a free one if 9876 is taken
 #  kafka-connect:                    # Kafka Connect's REST API, once the plugin connector-kafka-connect is installed
 #    bind: [127.0.0.1, "::1"]
 #    port: 8083

@@ -39,7 +39,7 @@ final class BundleTest {
 
     @Test
     void thereAreTwelveOfThem() {
-        assertThat(Shipped.bundles()).hasSize(12);
+        assertThat(Shipped.bundles()).hasSize(13);
     }
 
     @ParameterizedTest

@@ -35,6 +35,7 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
                     "mqtt", 1883,
                     "kafka", 9092,
                     "amqp", 5672,
+                    "rocketmq", 9876,
                     "amqp-management", 15_672,
                     "amqp-prometheus", 15_692,
                     "kafka-connect", 8083,

@@ -1,0 +1,206 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.core;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.mortise.protocol.rocketmq.mapping.Names;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Topics by the names that RocketMQ's clients give them. The rights on a group's retry and
+ * dead-letter topics are those of reading in the group. Any thread.
+ */
+public final class Catalog implements Registration {
+    private final Topics topics;
+    private final Names names;
+    private final boolean autoCreate;
+    private final DefinitionTable<TopicSettings> settings;
+
+    Catalog(ProtocolContext context, Names names, boolean autoCreate) {
+        this.topics = context.broker().topics();
+        this.names = names;
+        this.autoCreate = autoCreate;
+        this.settings =
+                new DefinitionTable<>(context.definitions(), "topic/", TopicSettings::parse);
+    }
+
+    /** Null if there is none of that name. Does not ask the rules. */
+    public @Nullable Topic find(TenantId tenant, String name) {
+        return visible(topics.find(tenant, names.stored(name)));
+    }
+
+    /**
+     * Asks the rules, then looks the topic up.
+     *
+     * @return null if there is none
+     * @throws RefusedException NOT_AUTHORIZED, also where the topic's permission forbids reading or
+     *     writing
+     */
+    public @Nullable Topic find(Caller caller, Operation operation, String name) {
+        String stored = names.stored(name);
+        String group = Names.groupOf(name);
+        if (group != null && (operation == Operation.READ || operation == Operation.WRITE)) {
+            caller.require(Operation.READ, ResourceType.GROUP, group);
+        } else if (group != null) {
+            caller.require(operation, ResourceType.GROUP, group);
+        } else {
+            caller.require(operation, ResourceType.TOPIC, stored);
+        }
+        Topic topic = visible(topics.find(caller.tenant(), stored));
+        int needed =
+                operation == Operation.READ
+                        ? TopicSettings.READABLE
+                        : operation == Operation.WRITE ? TopicSettings.WRITABLE : 0;
+        if (topic != null && (settings(topic).permission() & needed) != needed) {
+            throw new RefusedException(
+                    Reason.NOT_AUTHORIZED,
+                    "the perm of topic '%s' is %d, which forbids %s"
+                            .formatted(
+                                    name,
+                                    settings(topic).permission(),
+                                    operation == Operation.READ ? "reading" : "sending"));
+        }
+        return topic;
+    }
+
+    private static @Nullable Topic visible(@Nullable Topic topic) {
+        return topic == null || topic.internal() ? null : topic;
+    }
+
+    /** As {@link #find(Caller, Operation, String)}; refuses as UNKNOWN_TOPIC if there is none. */
+    public Topic require(Caller caller, Operation operation, String name) {
+        Topic topic = find(caller, operation, name);
+        if (topic == null) {
+            throw unknown(name);
+        }
+        return topic;
+    }
+
+    public static RefusedException unknown(String name) {
+        return new RefusedException(Reason.UNKNOWN_TOPIC, "topic '" + name + "' does not exist");
+    }
+
+    /**
+     * The partition that is a topic's queue of that id; refuses if there is none, or it is not
+     * open.
+     */
+    public static Partition partition(Topic topic, int queueId) {
+        checkQueue(topic, queueId);
+        Partition partition = topic.partition(queueId);
+        if (partition == null) {
+            throw new RefusedException(
+                    Reason.NOT_READY,
+                    "queue " + queueId + " of topic '" + topic.name() + "' is not open");
+        }
+        return partition;
+    }
+
+    /** Refuses as INVALID_REQUEST unless the topic has a queue of that id. */
+    public static void checkQueue(Topic topic, int queueId) {
+        if (queueId < 0 || queueId >= topic.partitionCount()) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST,
+                    "topic '%s' has the queues 0 to %d, not %d"
+                            .formatted(topic.name(), topic.partitionCount() - 1, queueId));
+        }
+    }
+
+    /** Those that the caller may know of, by name, in order. */
+    public Map<String, Topic> all(Caller caller) {
+        Map<String, Topic> all = new TreeMap<>();
+        for (Topic topic : topics.all(caller.tenant())) {
+            String name = topic.internal() ? null : names.spelled(topic.name());
+            String group = name == null ? null : Names.groupOf(name);
+            if (name != null
+                    && (group == null
+                            ? caller.sees(ResourceType.TOPIC, topic.name())
+                            : caller.sees(ResourceType.GROUP, group))) {
+                all.put(name, topic);
+            }
+        }
+        return all;
+    }
+
+    /**
+     * Creates a topic because it is used, if the settings and rules allow it. Ask {@link
+     * #find(Caller, Operation, String)} first. A group's own topics have one queue.
+     *
+     * @return completes when its queues are open
+     */
+    public CompletionStage<Topic> createAutomatically(Caller caller, String name) {
+        String stored = names.stored(name);
+        if (Names.groupOf(name) != null) {
+            return create(caller.tenant(), name, 1);
+        } else if (!autoCreate) {
+            throw unknown(name);
+        }
+        requireCreating(caller, name);
+        return topics.createAutomatically(caller.tenant(), stored).thenCompose(Catalog::opened);
+    }
+
+    /** Refuses unless the rules let the caller create a topic of that name. */
+    public void requireCreating(Caller caller, String name) {
+        if (!caller.mayOnCluster(Operation.CREATE)) {
+            caller.require(Operation.CREATE, ResourceType.TOPIC, names.stored(name));
+        }
+    }
+
+    /**
+     * Creates a topic unless it is there. The rules are the caller's to ask.
+     *
+     * @return completes when its queues are open
+     */
+    public CompletionStage<Topic> create(TenantId tenant, String name, int queues) {
+        Topic there = find(tenant, name);
+        if (there != null) {
+            return opened(there);
+        }
+        return topics.create(
+                        new Topics.TopicSpec(tenant, names.stored(name), queues, Map.of(), false))
+                .exceptionallyCompose(
+                        failure -> {
+                            Topic madeMeanwhile = find(tenant, name);
+                            return madeMeanwhile == null
+                                    ? CompletableFuture.failedFuture(failure)
+                                    : completedFuture(madeMeanwhile);
+                        })
+                .thenCompose(Catalog::opened);
+    }
+
+    private static CompletionStage<Topic> opened(Topic topic) {
+        return topic.opened().thenApply(_ -> topic);
+    }
+
+    public TopicSettings settings(Topic topic) {
+        TopicSettings own = settings.size() == 0 ? null : settings.get(topic.id().toString());
+        return own == null ? TopicSettings.DEFAULT : own;
+    }
+
+    /** Completes once that is durable. */
+    public CompletionStage<Void> configure(Topic topic, TopicSettings wanted) {
+        return settings.put(
+                topic.id().toString(), wanted.equals(TopicSettings.DEFAULT) ? null : wanted.text());
+    }
+
+    @Override
+    public void close() {
+        settings.close();
+    }
+}

@@ -1,0 +1,139 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.core;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.mortise.protocol.rocketmq.codec.Properties;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Broker;
+import io.mortise.spi.broker.HeldMessage;
+import io.mortise.spi.broker.HeldMessages;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Base64;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** When messages are due, and the recall of timer messages. Any thread. */
+public final class Delays {
+    /** Owner of the messages that the plugin has the kernel hold. */
+    static final String OWNER = "rocketmq";
+
+    private static final String HANDLE_VERSION = "v1";
+
+    private final Broker broker;
+    private final Settings settings;
+    private final Catalog catalog;
+
+    Delays(Broker broker, Settings settings, Catalog catalog) {
+        this.broker = broker;
+        this.settings = settings;
+        this.catalog = catalog;
+    }
+
+    /**
+     * @return milliseconds since 1970; 0 if it is not delayed
+     * @throws RefusedException CORRUPT: no number, or too far ahead
+     */
+    long dueMillis(Map<String, String> properties, long nowMillis) {
+        long level = number(properties, Properties.DELAY_LEVEL);
+        if (level > 0) {
+            return nowMillis + settings.delayMillis(level);
+        }
+        long delay;
+        if (properties.containsKey(Properties.TIMER_DELAY_SECONDS)) {
+            delay = TimeUnit.SECONDS.toMillis(number(properties, Properties.TIMER_DELAY_SECONDS));
+        } else if (properties.containsKey(Properties.TIMER_DELAY_MILLIS)) {
+            delay = number(properties, Properties.TIMER_DELAY_MILLIS);
+        } else {
+            delay = Math.max(0, number(properties, Properties.TIMER_DELIVER_MILLIS)) - nowMillis;
+        }
+        if (delay > settings.maxDelayMillis()) {
+            throw new RefusedException(
+                    Reason.CORRUPT,
+                    "a delay of %d ms; the limit is %d s (timerMaxDelaySec)"
+                            .formatted(delay, settings.maxDelayMillis() / 1000));
+        }
+        return delay > 0 ? nowMillis + delay : 0;
+    }
+
+    /** 0 if there is none of that name. */
+    static long number(Map<String, String> properties, String name) {
+        String text = properties.get(name);
+        try {
+            return text == null ? 0 : Long.parseLong(text.strip());
+        } catch (NumberFormatException none) {
+            throw new RefusedException(
+                    Reason.CORRUPT, "the property " + name + " is no whole number");
+        }
+    }
+
+    /** In RocketMQ's form, which clients take apart, with the held message's id behind it. */
+    String recallHandle(String topic, long dueMillis, long id, @Nullable String messageId) {
+        String text =
+                String.join(
+                        " ",
+                        HANDLE_VERSION,
+                        topic,
+                        settings.brokerName(),
+                        Long.toString(dueMillis),
+                        messageId == null ? "-" : messageId.replace(' ', '_'),
+                        Long.toString(id));
+        return Base64.getUrlEncoder().encodeToString(text.getBytes(UTF_8));
+    }
+
+    /**
+     * Drops a timer message that is not due yet.
+     *
+     * @return the message's id, once that is durable; refused as INVALID_TRANSACTION if the handle
+     *     is none of that topic, or it is too late
+     */
+    public CompletionStage<String> recall(Caller caller, String topicName, String handle) {
+        Topic topic = catalog.require(caller, Operation.WRITE, topicName);
+        String[] parts = parts(handle);
+        if (parts.length != 6
+                || !parts[0].equals(HANDLE_VERSION)
+                || !parts[1].equals(topicName)
+                || !parts[5].matches("[0-9]{1,18}")) {
+            throw new RefusedException(
+                    Reason.INVALID_TRANSACTION,
+                    "that is no recall handle of topic '" + topicName + "'");
+        }
+        long id = Long.parseLong(parts[5]);
+        HeldMessages held = broker.heldMessages();
+        return held.read(OWNER, id)
+                .thenCompose(
+                        it ->
+                                it != null
+                                                && it.topic().id().equals(topic.id())
+                                                && parts[3].equals(
+                                                        Long.toString(it.message().dueMillis()))
+                                                && it.message().dueMillis() != HeldMessage.UNDECIDED
+                                        ? held.cancel(OWNER, id)
+                                        : completedFuture(false))
+                .thenApply(
+                        cancelled -> {
+                            if (!cancelled) {
+                                throw new RefusedException(
+                                        Reason.INVALID_TRANSACTION,
+                                        "the message is due, or was recalled before");
+                            }
+                            return parts[4];
+                        });
+    }
+
+    private static String[] parts(String handle) {
+        try {
+            return new String(Base64.getUrlDecoder().decode(handle), UTF_8).split(" ", -1);
+        } catch (IllegalArgumentException noBase64) {
+            return new String[0];
+        }
+    }
+}

@@ -1,0 +1,206 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.core;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.Records;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.runtime.Scheduler;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Where groups read on. A commit is seen at once and written within a second; {@link #durable}
+ * waits for that. Any thread; only {@link #load} and {@link #write} block.
+ */
+public final class GroupOffsets {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupOffsets.class);
+    private static final long WRITE_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int RECORDS_PER_BATCH = 1000;
+
+    /** A queue of a topic; one that is deleted and created again has others. */
+    public record QueueId(TopicId topic, int partition) {}
+
+    private record Key(GroupId group, QueueId queue) {
+        static Key parse(String text) {
+            String[] parts = text.split("/", -1);
+            return new Key(
+                    new GroupId(new TenantId(parts[0]), parts[1]),
+                    new QueueId(
+                            new TopicId(UUID.fromString(parts[2])), Integer.parseInt(parts[3])));
+        }
+
+        String text() {
+            return group + "/" + queue.topic() + "/" + queue.partition();
+        }
+    }
+
+    private final OffsetLog log;
+    private final Topics topics;
+    private final Scheduler scheduler;
+    private final Map<GroupId, Map<QueueId, Long>> groups = new ConcurrentHashMap<>();
+    private final Set<Key> unwritten = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final ReentrantLock writing = new ReentrantLock();
+    private volatile boolean loaded;
+
+    GroupOffsets(ProtocolContext context, Records records) {
+        this.log = new OffsetLog(context, records);
+        this.topics = context.broker().topics();
+        this.scheduler = context.scheduler();
+    }
+
+    /** Reads what was committed before this start; goes on trying while the log cannot be read. */
+    void load() {
+        try {
+            log.replay((key, offset) -> set(Key.parse(key), offset));
+            loaded = true;
+            forgetDeletedTopics();
+        } catch (RefusedException refused) {
+            LOG.warn("The offsets of RocketMQ's groups cannot be read yet: {}", refused.refusal());
+            scheduler.schedule(this::load, 5 * WRITE_DELAY_NANOS);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Until then every other method refuses as NOT_READY. */
+    public boolean loaded() {
+        return loaded;
+    }
+
+    private void requireLoaded() {
+        if (!loaded()) {
+            throw new RefusedException(Reason.NOT_READY, "the offsets of groups are being loaded");
+        }
+    }
+
+    /** The first offset that the group has not consumed; -1 if it has committed none. */
+    public long get(GroupId group, Topic topic, int partition) {
+        requireLoaded();
+        return groups.getOrDefault(group, Map.of())
+                .getOrDefault(new QueueId(topic.id(), partition), -1L);
+    }
+
+    /** A copy. */
+    public Map<QueueId, Long> all(GroupId group) {
+        requireLoaded();
+        return Map.copyOf(groups.getOrDefault(group, Map.of()));
+    }
+
+    /** Refuses as INVALID_REQUEST a queue that is not there, and a negative offset. */
+    public void commit(GroupId group, Topic topic, int partition, long offset) {
+        requireLoaded();
+        Catalog.checkQueue(topic, partition);
+        if (offset < 0) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST, "the offset " + offset + " is negative");
+        }
+        change(new Key(group, new QueueId(topic.id(), partition)), offset);
+    }
+
+    /** Drops a group's offsets; completes as {@link #durable}. */
+    CompletionStage<Void> forget(GroupId group) {
+        all(group).keySet().forEach(queue -> change(new Key(group, queue), -1));
+        groups.remove(group, Map.of());
+        return durable();
+    }
+
+    void forgetDeletedTopics() {
+        if (loaded()) {
+            groups.forEach(
+                    (group, offsets) ->
+                            offsets.keySet().stream()
+                                    .filter(it -> topics.find(it.topic()) == null)
+                                    .forEach(it -> change(new Key(group, it), -1)));
+        }
+    }
+
+    private synchronized void change(Key key, long offset) {
+        if (set(key, offset)) {
+            unwritten.add(key);
+            writeLater();
+        }
+    }
+
+    private boolean set(Key key, long offset) {
+        Map<QueueId, Long> offsets =
+                groups.computeIfAbsent(key.group(), _ -> new ConcurrentHashMap<>());
+        Long before = offset < 0 ? offsets.remove(key.queue()) : offsets.put(key.queue(), offset);
+        return offset != (before == null ? -1 : before);
+    }
+
+    private void writeLater() {
+        if (scheduled.compareAndSet(false, true)) {
+            scheduler.schedule(
+                    () -> {
+                        scheduled.set(false);
+                        try {
+                            write();
+                        } catch (RefusedException refused) {
+                            LOG.warn(
+                                    "The offsets of RocketMQ's groups are not written yet: {}",
+                                    refused.refusal());
+                        }
+                    },
+                    WRITE_DELAY_NANOS);
+        }
+    }
+
+    /** Completes once every commit so far outlives kill -9. */
+    public CompletionStage<Void> durable() {
+        return CompletableFuture.runAsync(this::write, scheduler::execute);
+    }
+
+    /** Returns once every commit so far outlives kill -9; what is refused is tried again later. */
+    public void write() {
+        writing.lock();
+        try {
+            List<Key> keys = List.copyOf(unwritten);
+            for (int from = 0; from < keys.size(); from += RECORDS_PER_BATCH) {
+                writeBatch(keys.subList(from, Math.min(keys.size(), from + RECORDS_PER_BATCH)));
+            }
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    private void writeBatch(List<Key> keys) {
+        Map<String, Long> offsets = new HashMap<>();
+        for (Key key : keys) {
+            unwritten.remove(key); // first: a commit from now on is written again
+            offsets.put(
+                    key.text(),
+                    groups.getOrDefault(key.group(), Map.of()).getOrDefault(key.queue(), -1L));
+        }
+        try {
+            log.write(offsets);
+        } catch (RefusedException refused) {
+            unwritten.addAll(keys);
+            writeLater();
+            throw refused;
+        } catch (InterruptedException stopped) {
+            unwritten.addAll(keys);
+            Thread.currentThread().interrupt();
+            throw new RefusedException(Reason.SHUTTING_DOWN, "the plugin is stopping");
+        }
+    }
+}

@@ -1,0 +1,283 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.core;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.mortise.protocol.rocketmq.codec.Properties;
+import io.mortise.protocol.rocketmq.mapping.MessageMapping;
+import io.mortise.protocol.rocketmq.mapping.RocketMessage;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Broker;
+import io.mortise.spi.broker.HeldMessage;
+import io.mortise.spi.broker.HeldMessages;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/**
+ * The half messages of transactions. The kernel holds them; this decides on them for their
+ * producers, and asks a producer of the group about those that stay undecided. Any thread.
+ */
+public final class HalfMessages {
+    private static final Logger LOG = LoggerFactory.getLogger(HalfMessages.class);
+    private static final long LIFE_MILLIS = TimeUnit.DAYS.toMillis(3);
+
+    /** So many checks of one sweep at most: each reads its message into memory. */
+    private static final int CHECKS_PER_SWEEP = 256;
+
+    /** A producer that answers for the transactions of its group. */
+    public interface Checker {
+        /** Who it is; it is asked only about topics that it may write to. Any thread. */
+        Caller caller();
+
+        /**
+         * Asks it; it answers by {@link HalfMessages#end}, or not at all. Any thread; must not
+         * block.
+         */
+        void check(Half half);
+    }
+
+    /**
+     * An undecided message.
+     *
+     * @param id of its transaction
+     * @param heldMillis since 1970
+     */
+    public record Half(
+            long id, Topic topic, int partition, long heldMillis, RocketMessage message) {}
+
+    private static final class Undecided {
+        final GroupId group;
+        final Topic topic;
+        final long heldMillis;
+        volatile long nextCheckMillis;
+        final AtomicInteger checks = new AtomicInteger();
+
+        Undecided(GroupId group, Topic topic, long heldMillis, long firstCheckMillis) {
+            this.group = group;
+            this.topic = topic;
+            this.heldMillis = heldMillis;
+            this.nextCheckMillis = firstCheckMillis;
+        }
+    }
+
+    private final Broker broker;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final Settings settings;
+    private final Map<Long, Undecided> undecided = new ConcurrentHashMap<>();
+    private final Map<GroupId, List<Checker>> checkers = new ConcurrentHashMap<>();
+    private final AtomicBoolean sweeping = new AtomicBoolean();
+
+    HalfMessages(ProtocolContext context, Settings settings) {
+        this.broker = context.broker();
+        this.clock = context.clock();
+        this.scheduler = context.scheduler();
+        this.settings = settings;
+    }
+
+    /** Takes up those of before this start. Blocks; goes on trying while they cannot be read. */
+    void recover() {
+        try {
+            HeldMessages held = broker.heldMessages();
+            for (long id : held.undecided(Delays.OWNER).toCompletableFuture().join()) {
+                HeldMessages.Held found = held.read(Delays.OWNER, id).toCompletableFuture().join();
+                if (found != null) {
+                    watch(id, undecided(found));
+                }
+            }
+        } catch (CompletionException failed) {
+            LOG.warn("RocketMQ's half messages cannot be read yet: {}", Refusals.of(failed));
+            scheduler.schedule(this::recover, TimeUnit.SECONDS.toNanos(5));
+        }
+    }
+
+    /** Has a producer asked about its group's transactions until the registration is closed. */
+    public Registration join(GroupId group, Checker checker) {
+        checkers.merge(
+                group, List.of(checker), (a, b) -> Stream.concat(a.stream(), b.stream()).toList());
+        return () ->
+                checkers.computeIfPresent(
+                        group,
+                        (_, all) -> {
+                            List<Checker> others =
+                                    all.stream().filter(it -> !it.equals(checker)).toList();
+                            return others.isEmpty() ? null : others;
+                        });
+    }
+
+    /** Holds a half message; completes with its transaction's id once it is durable. */
+    CompletionStage<Long> prepare(Topic topic, int partition, RocketMessage message) {
+        Undecided pending = undecided(topic, clock.wallMillis(), message);
+        return broker.heldMessages()
+                .hold(
+                        Delays.OWNER,
+                        topic,
+                        partition,
+                        MessageMapping.held(message, HeldMessage.UNDECIDED))
+                .thenApply(
+                        id -> {
+                            watch(id, pending);
+                            return id;
+                        });
+    }
+
+    private Undecided undecided(HeldMessages.Held held) {
+        return undecided(held.topic(), held.heldMillis(), MessageMapping.message(held.message()));
+    }
+
+    private Undecided undecided(Topic topic, long heldMillis, RocketMessage message) {
+        String group = message.properties().get(Properties.PRODUCER_GROUP);
+        if (group == null) {
+            throw new RefusedException(
+                    Reason.CORRUPT,
+                    "a half message needs the property " + Properties.PRODUCER_GROUP);
+        }
+        long immunity =
+                TimeUnit.SECONDS.toMillis(
+                        Delays.number(message.properties(), Properties.CHECK_IMMUNITY_SECONDS));
+        long wait =
+                immunity > 0 ? Math.min(immunity, LIFE_MILLIS / 2) : settings.firstCheckMillis();
+        return new Undecided(
+                new GroupId(topic.tenant(), group), topic, heldMillis, heldMillis + wait);
+    }
+
+    private void watch(long id, Undecided pending) {
+        undecided.putIfAbsent(id, pending);
+        if (!sweeping.get() && sweeping.compareAndSet(false, true)) {
+            long period = Math.min(settings.firstCheckMillis(), settings.checkIntervalMillis()) / 4;
+            scheduler.repeat(
+                    this::sweep, TimeUnit.MILLISECONDS.toNanos(Math.clamp(period, 20, 500)));
+        }
+    }
+
+    /**
+     * Commits or rolls back.
+     *
+     * @param group of the producer: the one that sent it
+     * @return true once that is durable; false if there is no such undecided message
+     */
+    public CompletionStage<Boolean> end(Caller caller, String group, long id, boolean commit) {
+        Undecided known = undecided.get(id);
+        if (known != null) {
+            return end(caller, group, id, known, commit);
+        }
+        // Perhaps not recovered yet.
+        return broker.heldMessages()
+                .read(Delays.OWNER, id)
+                .thenCompose(
+                        held ->
+                                held == null || held.message().dueMillis() != HeldMessage.UNDECIDED
+                                        ? completedFuture(false)
+                                        : end(caller, group, id, undecided(held), commit));
+    }
+
+    private CompletionStage<Boolean> end(
+            Caller caller, String group, long id, Undecided pending, boolean commit) {
+        if (!pending.group.equals(new GroupId(caller.tenant(), group))) {
+            return completedFuture(false);
+        }
+        caller.require(Operation.WRITE, ResourceType.TOPIC, pending.topic.name());
+        undecided.remove(id);
+        HeldMessages held = broker.heldMessages();
+        return (commit ? held.release(Delays.OWNER, id, 0) : held.cancel(Delays.OWNER, id))
+                .whenComplete(
+                        (_, failure) -> {
+                            if (failure != null) {
+                                watch(id, pending);
+                            }
+                        });
+    }
+
+    private void sweep() {
+        long now = clock.wallMillis();
+        int asked = 0;
+        for (Map.Entry<Long, Undecided> each : undecided.entrySet()) {
+            Undecided pending = each.getValue();
+            if (now - pending.heldMillis > LIFE_MILLIS) {
+                drop(each.getKey(), pending);
+            } else if (now >= pending.nextCheckMillis
+                    && pending.checks.get() < settings.maxChecks()
+                    && check(each.getKey(), pending, now)
+                    && ++asked == CHECKS_PER_SWEEP) {
+                return;
+            }
+        }
+    }
+
+    private void drop(long id, Undecided pending) {
+        undecided.remove(id);
+        broker.heldMessages()
+                .cancel(Delays.OWNER, id)
+                .thenAccept(
+                        dropped -> {
+                            if (dropped) {
+                                LOG.warn(
+                                        "Half message {} for topic '{}' is dropped: undecided for"
+                                                + " three days",
+                                        id,
+                                        pending.topic.name());
+                            }
+                        });
+    }
+
+    /** False, and no check is counted, while nobody is there to ask. */
+    private boolean check(long id, Undecided pending, long now) {
+        List<Checker> able =
+                checkers.getOrDefault(pending.group, List.of()).stream()
+                        .filter(
+                                it ->
+                                        it.caller()
+                                                .may(
+                                                        Operation.WRITE,
+                                                        ResourceType.TOPIC,
+                                                        pending.topic.name()))
+                        .toList();
+        if (able.isEmpty()) {
+            return false;
+        }
+        int checks = pending.checks.incrementAndGet();
+        pending.nextCheckMillis = now + settings.checkIntervalMillis();
+        Checker checker = able.get(Math.floorMod(id + checks, able.size()));
+        broker.heldMessages()
+                .read(Delays.OWNER, id)
+                .thenAccept(
+                        held -> {
+                            if (held == null
+                                    || held.message().dueMillis() != HeldMessage.UNDECIDED) {
+                                undecided.remove(id);
+                                return;
+                            }
+                            RocketMessage message = MessageMapping.message(held.message());
+                            message.properties()
+                                    .put(Properties.CHECK_TIMES, Integer.toString(checks));
+                            checker.check(
+                                    new Half(
+                                            id,
+                                            held.topic(),
+                                            held.partition(),
+                                            held.heldMillis(),
+                                            message));
+                        });
+        return true;
+    }
+}

@@ -1,0 +1,90 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.core;
+
+import io.mortise.protocol.rocketmq.mapping.Names;
+import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Broker;
+import io.mortise.spi.broker.Records;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.runtime.Clock;
+
+import java.util.Objects;
+
+/** What the connections of remoting and gRPC share, for one run of the plugin. Any thread. */
+public record Services(
+        ProtocolContext context,
+        Settings settings,
+        Names names,
+        Records records,
+        Catalog catalog,
+        Groups groups,
+        GroupOffsets offsets,
+        Delays delays,
+        HalfMessages halfMessages,
+        Traffic traffic,
+        Registration topicWatch)
+        implements Registration {
+    /** Makes them, and begins to read what earlier runs have left. */
+    public static Services start(ProtocolContext context) {
+        Settings settings = Settings.of(context.config());
+        var names = new Names(context.config().text("topicAliases"));
+        Records records = Objects.requireNonNull(context.broker().messages().records());
+        var catalog = new Catalog(context, names, settings.autoCreateTopics());
+        var groups = new Groups(context.definitions(), settings);
+        var offsets = new GroupOffsets(context, records);
+        var halfMessages = new HalfMessages(context, settings);
+        groups.onDelete(offsets::forget);
+        context.scheduler().execute(offsets::load);
+        context.scheduler().execute(halfMessages::recover);
+        Registration watch =
+                context.broker()
+                        .topics()
+                        .onChange(context.scheduler()::execute, new Deletions(catalog, offsets));
+        return new Services(
+                context,
+                settings,
+                names,
+                records,
+                catalog,
+                groups,
+                offsets,
+                new Delays(context.broker(), settings, catalog),
+                halfMessages,
+                Traffic.in(context.metrics()),
+                watch);
+    }
+
+    public Broker broker() {
+        return context.broker();
+    }
+
+    public Clock clock() {
+        return context.clock();
+    }
+
+    @Override
+    public void close() {
+        topicWatch.close();
+        groups.close();
+        catalog.close();
+    }
+
+    private record Deletions(Catalog catalog, GroupOffsets offsets)
+            implements Topics.TopicListener {
+        @Override
+        public void changed(Topic topic) {
+            // Nothing is kept of a topic's partitions or configs.
+        }
+
+        @Override
+        public void deleted(Topic topic) {
+            offsets.forgetDeletedTopics();
+            if (!catalog.settings(topic).equals(TopicSettings.DEFAULT)) {
+                catalog.configure(topic, TopicSettings.DEFAULT);
+            }
+        }
+    }
+}

@@ -1,0 +1,201 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.handler;
+
+import io.mortise.protocol.rocketmq.codec.Command;
+import io.mortise.protocol.rocketmq.codec.Fields;
+import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.RequestCode;
+import io.mortise.protocol.rocketmq.codec.ResponseCode;
+import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.mapping.MessageIds;
+import io.mortise.protocol.rocketmq.session.Clients;
+import io.mortise.protocol.rocketmq.session.Member;
+import io.mortise.protocol.rocketmq.session.Rejection;
+import io.mortise.protocol.rocketmq.session.Request;
+import io.mortise.protocol.rocketmq.session.Subscription;
+import io.mortise.spi.security.Operation;
+import io.netty.buffer.Unpooled;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/** mqadmin's requests about the clients that are connected. */
+final class ClientAdministration {
+    private final Services services;
+    private final Clients clients;
+
+    ClientAdministration(Remoting remoting) {
+        this.services = remoting.services();
+        this.clients = remoting.clients();
+    }
+
+    void consumers(Request request) {
+        List<Member> members = online(Remoting.group(request, Operation.DESCRIBE, "consumerGroup"));
+        Map<String, Object> subscriptions = new TreeMap<>();
+        members.forEach(
+                member ->
+                        member.subscriptions()
+                                .forEach(
+                                        (topic, it) ->
+                                                subscriptions.put(topic, it.data().values())));
+        Fields first = members.getFirst().data();
+        request.replyJson(
+                Json.object(
+                        "connectionSet",
+                        connections(members),
+                        "subscriptionTable",
+                        subscriptions,
+                        "consumeType",
+                        first.optional("consumeType"),
+                        "messageModel",
+                        members.getFirst().broadcasting() ? "BROADCASTING" : "CLUSTERING",
+                        "consumeFromWhere",
+                        first.optional("consumeFromWhere")));
+    }
+
+    private List<Member> online(GroupId group) {
+        List<Member> members = clients.consumers(group);
+        if (members.isEmpty()) {
+            throw new Rejection(
+                    ResponseCode.CONSUMER_NOT_ONLINE,
+                    "the consumer group[" + group.name() + "] not online");
+        }
+        return members;
+    }
+
+    private static Object connections(List<Member> members) {
+        return members.stream()
+                .map(
+                        it ->
+                                Json.object(
+                                        "clientId",
+                                        it.clientId(),
+                                        "clientAddr",
+                                        it.connection().address(),
+                                        "language",
+                                        it.language(),
+                                        "version",
+                                        it.version()))
+                .toList();
+    }
+
+    void subscription(Request request) {
+        GroupId group = Remoting.group(request, Operation.DESCRIBE, "group");
+        String topic = request.fields().text("topic");
+        Subscription found = clients.subscription(group, topic);
+        request.replyJson(
+                Json.object(
+                        "group",
+                        group.name(),
+                        "topic",
+                        topic,
+                        "subscriptionData",
+                        found == null ? null : found.data().values()));
+    }
+
+    void producers(Request request) {
+        request.caller().requireOnCluster(Operation.DESCRIBE);
+        String name = request.fields().text("producerGroup");
+        List<Member> members = clients.producers(new GroupId(request.caller().tenant(), name));
+        if (members.isEmpty()) {
+            throw new Rejection(
+                    ResponseCode.SYSTEM_ERROR, "the producer group[" + name + "] not exist");
+        }
+        request.replyJson(Map.of("connectionSet", connections(members)));
+    }
+
+    void allProducers(Request request) {
+        request.caller().requireOnCluster(Operation.DESCRIBE);
+        Map<String, Object> table = new TreeMap<>();
+        for (GroupId group : clients.producerGroups(request.caller().tenant())) {
+            table.put(
+                    group.name(),
+                    clients.producers(group).stream()
+                            .map(
+                                    it ->
+                                            Json.object(
+                                                    "clientId",
+                                                    it.clientId(),
+                                                    "remoteIP",
+                                                    it.connection().address(),
+                                                    "language",
+                                                    it.language(),
+                                                    "version",
+                                                    it.version(),
+                                                    "lastUpdateTimestamp",
+                                                    it.seenMillis()))
+                            .toList());
+        }
+        request.replyJson(Map.of("data", table));
+    }
+
+    /**
+     * The answer has the client's settings and, if asked for, its threads: for who may read in the
+     * group.
+     */
+    void runningInfo(Request request) {
+        GroupId group = Remoting.group(request, Operation.READ, "consumerGroup");
+        Member member = member(request, group);
+        relay(
+                request,
+                member.connection()
+                        .call(
+                                RequestCode.GET_CONSUMER_RUNNING_INFO,
+                                new byte[0],
+                                "consumerGroup",
+                                group.name(),
+                                "clientId",
+                                member.clientId(),
+                                "jstackEnable",
+                                request.fields().flag("jstackEnable", false)));
+    }
+
+    void consumeDirectly(Request request) {
+        GroupId group = Remoting.group(request, Operation.READ, "consumerGroup");
+        Member member = member(request, group);
+        String id = request.fields().text("msgId");
+        relay(
+                request,
+                Offsets.stored(services, request, MessageIds.position(id))
+                        .thenCompose(
+                                message ->
+                                        member.connection()
+                                                .call(
+                                                        RequestCode.CONSUME_MESSAGE_DIRECTLY,
+                                                        message,
+                                                        "consumerGroup",
+                                                        group.name(),
+                                                        "clientId",
+                                                        member.clientId(),
+                                                        "msgId",
+                                                        id,
+                                                        "brokerName",
+                                                        services.settings().brokerName())));
+    }
+
+    private Member member(Request request, GroupId group) {
+        String clientId = request.fields().text("clientId");
+        return online(group).stream()
+                .filter(it -> it.clientId().equals(clientId))
+                .findAny()
+                .orElseThrow(
+                        () ->
+                                new Rejection(
+                                        ResponseCode.CONSUMER_NOT_ONLINE,
+                                        "the consumer '" + clientId + "' is not online"));
+    }
+
+    private static void relay(Request request, CompletionStage<Command> call) {
+        request.after(
+                call,
+                response ->
+                        request.answer(
+                                response.code(),
+                                response.remark(),
+                                Unpooled.wrappedBuffer(response.body())));
+    }
+}

@@ -1,0 +1,127 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.handler;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.mortise.protocol.rocketmq.core.Catalog;
+import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.Groups;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.protocol.ConsumerGroupChanges;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** RocketMQ's consumer groups for the broker's own administration. Any thread. */
+public final class GroupViews implements ConsumerGroupChanges {
+    private final Remoting remoting;
+    private final Services services;
+
+    public GroupViews(Remoting remoting) {
+        this.remoting = remoting;
+        this.services = remoting.services();
+    }
+
+    @Override
+    public CompletionStage<Collection<String>> groupNames(TenantId tenant) {
+        return completedFuture(services.groups().all(tenant).keySet());
+    }
+
+    @Override
+    public CompletionStage<Group> group(TenantId tenant, String name) {
+        return existing(tenant, name)
+                .thenApply(
+                        group -> {
+                            List<Member> members =
+                                    remoting.clients().consumers(group).stream()
+                                            .map(
+                                                    it ->
+                                                            new Member(
+                                                                    it.clientId(),
+                                                                    it.connection().address()))
+                                            .toList();
+                            List<Position> positions = new ArrayList<>();
+                            services.offsets()
+                                    .all(group)
+                                    .forEach(
+                                            (queue, offset) -> {
+                                                Topic topic =
+                                                        services.broker()
+                                                                .topics()
+                                                                .find(queue.topic());
+                                                if (topic != null) {
+                                                    positions.add(
+                                                            new Position(
+                                                                    topic.name(),
+                                                                    queue.partition(),
+                                                                    offset));
+                                                }
+                                            });
+                            positions.sort(
+                                    Comparator.comparing(Position::topic)
+                                            .thenComparingInt(Position::partition));
+                            return new Group(
+                                    name,
+                                    members.isEmpty() ? "Offline" : "Online",
+                                    members,
+                                    positions);
+                        });
+    }
+
+    @Override
+    public CompletionStage<Void> moveGroup(TenantId tenant, String name, List<Position> positions) {
+        return offline(tenant, name)
+                .thenCompose(
+                        group -> {
+                            for (Position position : positions) {
+                                Topic topic =
+                                        services.broker().topics().find(tenant, position.topic());
+                                if (topic == null) {
+                                    throw Catalog.unknown(position.topic());
+                                }
+                                remoting.resets()
+                                        .reset(
+                                                group,
+                                                topic,
+                                                position.partition(),
+                                                position.offset(),
+                                                false);
+                            }
+                            return services.offsets().durable();
+                        });
+    }
+
+    @Override
+    public CompletionStage<Void> deleteGroup(TenantId tenant, String name) {
+        return offline(tenant, name).thenCompose(group -> services.groups().delete(group, true));
+    }
+
+    private CompletionStage<GroupId> existing(TenantId tenant, String name) {
+        var group = new GroupId(tenant, name);
+        return services.groups().exists(group)
+                ? completedFuture(group)
+                : CompletableFuture.failedFuture(Groups.unknown(name));
+    }
+
+    private CompletionStage<GroupId> offline(TenantId tenant, String name) {
+        return existing(tenant, name)
+                .thenApply(
+                        group -> {
+                            if (!remoting.clients().consumers(group).isEmpty()) {
+                                throw new RefusedException(
+                                        Reason.IN_USE,
+                                        "group '" + name + "' has members: stop them first");
+                            }
+                            return group;
+                        });
+    }
+}

@@ -1,0 +1,153 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.handler;
+
+import io.mortise.protocol.rocketmq.codec.Fields;
+import io.mortise.protocol.rocketmq.codec.Properties;
+import io.mortise.protocol.rocketmq.codec.ResponseCode;
+import io.mortise.protocol.rocketmq.core.Catalog;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.mapping.MessageMapping;
+import io.mortise.protocol.rocketmq.mapping.StoredForm;
+import io.mortise.protocol.rocketmq.session.Request;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.security.Operation;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds the messages of a topic by key, unique key or tag. There is no index: the queues are read
+ * from their ends backwards, for as long as a client waits. On its connection's loop.
+ */
+final class KeyQuery {
+    private static final long TIME_NANOS = TimeUnit.MILLISECONDS.toNanos(2500);
+    private static final int STEP_OFFSETS = 4096;
+    private static final int MAX_MESSAGES = 64;
+    private static final int MAX_BYTES = 8 << 20;
+
+    /** What is left to read of a queue. */
+    private record Range(Partition partition, long from, long to) {}
+
+    private final Request request;
+    private final Clock clock;
+    private final Topic topic;
+    private final String key;
+    private final String property;
+    private final int wanted;
+    private final long beginMillis;
+    private final long endMillis;
+    private final long startNanos;
+    private final StoredForm form;
+    private final ArrayDeque<Range> ranges = new ArrayDeque<>();
+    private final ByteBuf body = Unpooled.buffer();
+    private int count;
+
+    KeyQuery(Services services, Request request) {
+        Fields fields = request.fields();
+        this.request = request;
+        this.clock = services.clock();
+        this.topic =
+                services.catalog().require(request.caller(), Operation.READ, fields.text("topic"));
+        this.key = fields.text("key");
+        String index =
+                fields.flag("_UNIQUE_KEY_QUERY", false) ? "U" : fields.text("indexType", "K");
+        this.property =
+                switch (index) {
+                    case "U" -> Properties.UNIQUE_KEY;
+                    case "T" -> Properties.TAGS;
+                    default -> Properties.KEYS;
+                };
+        this.wanted = Math.clamp(fields.number("maxNum"), 1, MAX_MESSAGES);
+        this.beginMillis = fields.number("beginTimestamp");
+        this.endMillis = fields.number("endTimestamp");
+        this.startNanos = clock.nanoTime();
+        this.form = request.connection().readers().form(topic);
+    }
+
+    void begin() {
+        List<CompletionStage<?>> bounded = new ArrayList<>();
+        for (int i = 0; i < topic.partitionCount(); i++) {
+            Partition partition = Catalog.partition(topic, i);
+            bounded.add(
+                    Lookups.offsetAt(request, partition, beginMillis)
+                            .thenAccept(
+                                    from ->
+                                            ranges.add(
+                                                    new Range(
+                                                            partition,
+                                                            from,
+                                                            partition.lastStableOffset()))));
+        }
+        request.after(Remoting.all(bounded), _ -> step());
+    }
+
+    private void step() {
+        if (ranges.isEmpty()
+                || full()
+                || request.connection().ending()
+                || clock.nanoTime() - startNanos > TIME_NANOS) {
+            answer();
+            return;
+        }
+        Range range = ranges.remove();
+        long from = Math.max(range.from(), range.to() - STEP_OFFSETS);
+        if (from > range.from()) {
+            ranges.add(new Range(range.partition(), range.from(), from));
+        }
+        request.after(
+                Lookups.scan(
+                        request,
+                        range.partition(),
+                        from,
+                        range.to(),
+                        it -> offer(range.partition(), it)),
+                _ -> step());
+    }
+
+    private boolean full() {
+        return count >= wanted || body.readableBytes() >= MAX_BYTES;
+    }
+
+    private void offer(Partition partition, StoredMessage message) {
+        if (!full()
+                && message.timestampMillis() >= beginMillis
+                && message.timestampMillis() <= endMillis
+                && matches(MessageMapping.properties(message))) {
+            form.write(body, partition.index(), message);
+            count++;
+        }
+    }
+
+    private boolean matches(Map<String, String> properties) {
+        String value = properties.getOrDefault(property, "");
+        return property.equals(Properties.KEYS)
+                ? (" " + value + " ").contains(" " + key + " ")
+                : value.equals(key);
+    }
+
+    private void answer() {
+        String why =
+                ranges.isEmpty()
+                        ? "can not find message, maybe time range not correct"
+                        : "no such message among the newest; there was no time to read the older"
+                                + " ones";
+        request.answer(
+                count > 0 ? ResponseCode.SUCCESS : ResponseCode.QUERY_NOT_FOUND,
+                count > 0 ? null : why,
+                body,
+                "indexLastUpdateTimestamp",
+                clock.wallMillis(),
+                "indexLastUpdatePhyoffset",
+                0);
+    }
+}

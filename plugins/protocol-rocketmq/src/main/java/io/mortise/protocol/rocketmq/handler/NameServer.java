@@ -1,0 +1,226 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.handler;
+
+import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.ResponseCode;
+import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.protocol.rocketmq.core.DefinitionTable;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.core.Settings;
+import io.mortise.protocol.rocketmq.core.TopicSettings;
+import io.mortise.protocol.rocketmq.mapping.Names;
+import io.mortise.protocol.rocketmq.session.Rejection;
+import io.mortise.protocol.rocketmq.session.Request;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Broker;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * What clients ask a name server. Every route leads to the listener that the question came by,
+ * under one broker name (docs/adr/0058-rocketmq-on-one-port.md).
+ */
+final class NameServer implements Registration {
+    /** Producers take its route for a topic that their first send is to create. */
+    static final String TEMPLATE_TOPIC = "TBW102";
+
+    private static final int INHERITABLE = 1;
+    private static final int MAX_VALUES = 10_000;
+    private static final int MAX_VALUE_CHARACTERS = 4096;
+
+    private final Remoting remoting;
+    private final Services services;
+    private final DefinitionTable<String> values;
+
+    NameServer(Remoting remoting) {
+        this.remoting = remoting;
+        this.services = remoting.services();
+        this.values =
+                new DefinitionTable<>(services.context().definitions(), "kv/", Function.identity());
+    }
+
+    static String replyTopic(Settings settings) {
+        return settings.clusterName() + "_REPLY_TOPIC";
+    }
+
+    void route(Request request) {
+        String name = request.fields().text("topic");
+        int both = TopicSettings.DEFAULT.permission();
+        if (!request.authenticated() || !mayKnow(request.caller(), name)) {
+            // Clients show a refused route as "No route info". This one is the same for every
+            // name, and leads a producer to the send, whose refusal it shows.
+            route(request, 0, 1, TopicSettings.WRITABLE);
+            return;
+        }
+        Topic topic = services.catalog().find(request.caller().tenant(), name);
+        if (topic != null) {
+            route(
+                    request,
+                    topic.partitionCount(),
+                    topic.partitionCount(),
+                    services.catalog().settings(topic).permission());
+        } else if (name.equals(TEMPLATE_TOPIC) && services.settings().autoCreateTopics()) {
+            int queues = services.broker().topics().defaultPartitions();
+            route(request, queues, queues, both | INHERITABLE);
+        } else if (name.startsWith(Names.RETRY)
+                || name.equals(replyTopic(services.settings()))
+                || name.equals(services.settings().clusterName())) {
+            // A consumer asks for its retry topic before the heartbeat that creates it, and then
+            // not for 30 seconds. Tools find a cluster's brokers by its name.
+            route(request, 1, 1, both);
+        } else {
+            throw new Rejection(
+                    ResponseCode.TOPIC_NOT_EXIST,
+                    "No topic route info in name server for the topic: " + name);
+        }
+    }
+
+    private boolean mayKnow(Caller caller, String name) {
+        String group = Names.groupOf(name);
+        if (group != null) {
+            return caller.sees(ResourceType.GROUP, group);
+        }
+        return name.equals(TEMPLATE_TOPIC)
+                || name.equals(services.settings().clusterName())
+                || caller.sees(ResourceType.TOPIC, services.names().stored(name));
+    }
+
+    private void route(Request request, int readQueues, int writeQueues, int permission) {
+        Object queues =
+                Json.object(
+                        "brokerName",
+                        services.settings().brokerName(),
+                        "perm",
+                        permission,
+                        "readQueueNums",
+                        readQueues,
+                        "topicSysFlag",
+                        0,
+                        "writeQueueNums",
+                        writeQueues);
+        request.replyJson(
+                Json.object(
+                        "brokerDatas",
+                        List.of(broker(request)),
+                        "filterServerTable",
+                        Map.of(),
+                        "queueDatas",
+                        List.of(queues)));
+    }
+
+    private Object broker(Request request) {
+        Broker.Endpoint endpoint = request.connection().endpoint();
+        String address = endpoint.host() + ":" + endpoint.port();
+        // RocketMQ writes the broker's id without quotes, and some clients take that apart by hand.
+        boolean standard = request.fields().flag("acceptStandardJsonOnly", false);
+        return Json.object(
+                "brokerAddrs",
+                Map.<Object, String>of(standard ? "0" : 0, address),
+                "brokerName",
+                services.settings().brokerName(),
+                "cluster",
+                services.settings().clusterName());
+    }
+
+    void cluster(Request request) {
+        Settings settings = services.settings();
+        request.replyJson(
+                Json.object(
+                        "brokerAddrTable",
+                        Map.of(settings.brokerName(), broker(request)),
+                        "clusterAddrTable",
+                        Map.of(settings.clusterName(), List.of(settings.brokerName()))));
+    }
+
+    void topics(Request request) {
+        boolean ours =
+                request.fields()
+                        .text("cluster", services.settings().clusterName())
+                        .equals(services.settings().clusterName());
+        request.replyJson(
+                Map.of(
+                        "topicList",
+                        ours ? services.catalog().all(request.caller()).keySet() : Set.of()));
+    }
+
+    void systemTopics(Request request) {
+        request.replyJson(
+                Map.of(
+                        "topicList",
+                        List.of(
+                                TEMPLATE_TOPIC,
+                                services.settings().clusterName(),
+                                replyTopic(services.settings()),
+                                "RMQ_SYS_TRACE_TOPIC")));
+    }
+
+    void value(Request request) {
+        request.caller().requireOnCluster(Operation.DESCRIBE_CONFIGS);
+        String value = values.get(namespace(request) + request.fields().text("key"));
+        if (value == null) {
+            throw new Rejection(
+                    ResponseCode.QUERY_NOT_FOUND, "No config item of that namespace and key");
+        }
+        request.reply("value", value);
+    }
+
+    void values(Request request) {
+        request.caller().requireOnCluster(Operation.DESCRIBE_CONFIGS);
+        request.replyJson(Map.of("table", values.below(namespace(request))));
+    }
+
+    void putValue(Request request) {
+        setValue(request, "PUT_KV_CONFIG", request.fields().text("value"));
+    }
+
+    void deleteValue(Request request) {
+        setValue(request, "DELETE_KV_CONFIG", null);
+    }
+
+    private void setValue(Request request, String action, @Nullable String value) {
+        String key = namespace(request) + request.fields().text("key");
+        if (value == null && values.get(key) == null) {
+            request.reply(); // tools do this with each topic that they delete
+            return;
+        } else if (value != null
+                && (key.length() + value.length() > MAX_VALUE_CHARACTERS
+                        || (values.size() >= MAX_VALUES && values.get(key) == null))) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST,
+                    "there is room for %d config items of %d characters"
+                            .formatted(MAX_VALUES, MAX_VALUE_CHARACTERS));
+        }
+        remoting.audited(
+                request,
+                action,
+                "config item " + key,
+                () -> {
+                    request.caller().requireOnCluster(Operation.ALTER_CONFIGS);
+                    return values.put(key, value);
+                });
+    }
+
+    private static String namespace(Request request) {
+        String namespace = request.fields().text("namespace");
+        return request.caller().tenant()
+                + "/"
+                + namespace.replace("%", "%25").replace("/", "%2F")
+                + "/";
+    }
+
+    @Override
+    public void close() {
+        values.close();
+    }
+}

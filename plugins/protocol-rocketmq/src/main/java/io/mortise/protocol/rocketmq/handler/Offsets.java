@@ -1,0 +1,129 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.handler;
+
+import io.mortise.protocol.rocketmq.codec.Fields;
+import io.mortise.protocol.rocketmq.codec.ResponseCode;
+import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.session.Member;
+import io.mortise.protocol.rocketmq.session.Rejection;
+import io.mortise.protocol.rocketmq.session.Request;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Where queues begin and end, where groups are in them, and what is at an offset. */
+final class Offsets {
+    /** RocketMQ's measure is whether the first message is still in memory. */
+    private static final long YOUNG_QUEUE_BYTES = 1 << 30;
+
+    private final Remoting remoting;
+    private final Services services;
+
+    Offsets(Remoting remoting) {
+        this.remoting = remoting;
+        this.services = remoting.services();
+    }
+
+    void min(Request request) {
+        request.reply("offset", remoting.partition(request, Operation.DESCRIBE).logStartOffset());
+    }
+
+    void max(Request request) {
+        request.reply("offset", remoting.partition(request, Operation.DESCRIBE).lastStableOffset());
+    }
+
+    void search(Request request) {
+        Partition partition = remoting.partition(request, Operation.DESCRIBE);
+        long millis = Math.min(request.fields().number("timestamp"), Long.MAX_VALUE - 1);
+        int upper = request.fields().text("boundaryType", "").equalsIgnoreCase("upper") ? 1 : 0;
+        request.after(
+                Lookups.offsetAt(request, partition, millis + upper),
+                offset ->
+                        request.reply(
+                                "offset", Math.max(partition.logStartOffset(), offset - upper)));
+    }
+
+    void earliestTime(Request request) {
+        Partition partition = remoting.partition(request, Operation.DESCRIBE);
+        request.after(
+                Lookups.storeMillis(request, partition, partition.logStartOffset()),
+                millis -> request.reply("timestamp", millis == 0 ? -1 : millis));
+    }
+
+    void committed(Request request) {
+        GroupId group = Remoting.group(request, Operation.DESCRIBE, "consumerGroup");
+        Partition partition = remoting.partition(request, Operation.DESCRIBE);
+        long offset = services.offsets().get(group, partition.topic(), partition.index());
+        if (offset < 0 && !beginsAtZero(request, group, partition)) {
+            throw new Rejection(
+                    ResponseCode.QUERY_NOT_FOUND, "the group has no offset in this queue");
+        }
+        request.reply("offset", Math.max(0, offset));
+    }
+
+    /**
+     * As in RocketMQ, a new group reads a young queue whole: also what came before it found the
+     * queue.
+     */
+    private boolean beginsAtZero(Request request, GroupId group, Partition partition) {
+        Member member = remoting.clients().consumer(group, request.connection());
+        boolean byTime =
+                member != null
+                        && member.data()
+                                .text("consumeFromWhere", "")
+                                .equals("CONSUME_FROM_TIMESTAMP");
+        return !byTime
+                && request.fields().flag("setZeroIfNotFound", true)
+                && partition.logStartOffset() == 0
+                && partition.sizeInBytes() < YOUNG_QUEUE_BYTES;
+    }
+
+    void commit(Request request) {
+        Fields fields = request.fields();
+        GroupId group = services.groups().admit(request.caller(), fields.text("consumerGroup"));
+        Topic topic =
+                services.catalog().require(request.caller(), Operation.READ, fields.text("topic"));
+        remoting.resets()
+                .commit(group, topic, fields.integer("queueId"), fields.number("commitOffset"));
+        if (request.oneWay()) {
+            request.reply();
+        } else {
+            request.after(services.offsets().durable(), _ -> request.reply());
+        }
+    }
+
+    void view(Request request) {
+        request.after(
+                stored(services, request, request.fields().number("offset")), request::replyBytes);
+    }
+
+    /** The message at a position, in RocketMQ's stored form. */
+    static CompletionStage<byte[]> stored(Services services, Request request, long position) {
+        String topic = request.fields().text("topic", "");
+        return Lookups.byPosition(
+                        services, request, position, topic.isEmpty() ? List.of() : List.of(topic))
+                .thenApply(
+                        found -> {
+                            ByteBuf body = Unpooled.buffer();
+                            request.connection()
+                                    .readers()
+                                    .form(found.topic())
+                                    .write(
+                                            body,
+                                            found.partition(),
+                                            found.offset(),
+                                            position,
+                                            found.storeMillis(),
+                                            found.message());
+                            return ByteBufUtil.getBytes(body);
+                        });
+    }
+}

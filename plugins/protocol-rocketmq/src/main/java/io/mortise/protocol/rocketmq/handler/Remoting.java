@@ -1,0 +1,104 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.handler;
+
+import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.protocol.rocketmq.core.Catalog;
+import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.mapping.Names;
+import io.mortise.protocol.rocketmq.session.Clients;
+import io.mortise.protocol.rocketmq.session.OffsetResets;
+import io.mortise.protocol.rocketmq.session.QueueLocks;
+import io.mortise.protocol.rocketmq.session.Request;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.protocol.Audit;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What the handlers of one run of the plugin share. */
+public record Remoting(Services services, Clients clients, QueueLocks locks, OffsetResets resets) {
+    public Remoting(Services services) {
+        this(
+                services,
+                new Clients(services),
+                new QueueLocks(services.clock()),
+                new OffsetResets(services.offsets()));
+    }
+
+    /** RocketMQ's MessageQueue. */
+    Map<String, Object> queue(String topic, int queueId) {
+        return Json.object(
+                "brokerName", services.settings().brokerName(), "queueId", queueId, "topic", topic);
+    }
+
+    /** The group that a field names, if the caller may do that to it; it need not exist. */
+    static GroupId group(Request request, Operation operation, String field) {
+        String name = Names.checkGroup(request.fields().text(field));
+        request.caller().require(operation, ResourceType.GROUP, name);
+        return new GroupId(request.caller().tenant(), name);
+    }
+
+    /** The queue that the fields {@code topic} and {@code queueId} name. */
+    Partition partition(Request request, Operation operation) {
+        return Catalog.partition(
+                services.catalog()
+                        .require(request.caller(), operation, request.fields().text("topic")),
+                request.fields().integer("queueId"));
+    }
+
+    /**
+     * Makes an administrator's change, and answers once the audit log has it.
+     *
+     * @param change asks the rules first
+     */
+    void audited(
+            Request request, String action, String resource, Supplier<CompletionStage<?>> change) {
+        request.after(audit(request, action, resource, change), _ -> request.reply());
+    }
+
+    /** The same without the answer. */
+    CompletionStage<?> audit(
+            Request request, String action, String resource, Supplier<CompletionStage<?>> change) {
+        Caller caller = request.caller();
+        Function<Boolean, CompletionStage<Void>> note =
+                allowed ->
+                        services.context()
+                                .audit()
+                                .record(
+                                        new Audit.Change(
+                                                caller.principal(),
+                                                caller.host(),
+                                                "rocketmq",
+                                                action,
+                                                resource,
+                                                Map.of(),
+                                                allowed));
+        try {
+            return change.get().thenCompose(_ -> note.apply(true));
+        } catch (RefusedException refused) {
+            if (refused.refusal().reason() != Reason.NOT_AUTHORIZED) {
+                throw refused;
+            }
+            return note.apply(false).thenCompose(_ -> CompletableFuture.failedFuture(refused));
+        }
+    }
+
+    /** Completes when all have. */
+    static CompletionStage<Void> all(List<? extends CompletionStage<?>> stages) {
+        return CompletableFuture.allOf(
+                stages.stream()
+                        .map(CompletionStage::toCompletableFuture)
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+}

@@ -1,0 +1,232 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.handler;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.mortise.protocol.rocketmq.codec.Fields;
+import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.protocol.rocketmq.core.Catalog;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.core.TopicSettings;
+import io.mortise.protocol.rocketmq.session.Request;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/** mqadmin's requests about topics. */
+final class TopicAdministration {
+    private static final String TYPE = "message.type";
+
+    private final Remoting remoting;
+    private final Services services;
+    private final Catalog catalog;
+
+    TopicAdministration(Remoting remoting) {
+        this.remoting = remoting;
+        this.services = remoting.services();
+        this.catalog = services.catalog();
+    }
+
+    void update(Request request) {
+        Map<String, String> attributes = new HashMap<>();
+        for (String entry : request.fields().text("attributes", "").split(",", -1)) {
+            String[] sides = entry.split("=", 2);
+            if (!entry.isBlank()) {
+                attributes.put(sides[0].strip(), sides.length == 2 ? sides[1].strip() : "");
+            }
+        }
+        request.after(
+                update(
+                        request,
+                        request.fields().text("topic"),
+                        request.fields(),
+                        new Fields(attributes)),
+                _ -> request.reply());
+    }
+
+    void updateList(Request request) {
+        CompletionStage<?> done = completedFuture(null);
+        for (Fields config : request.json().objects("topicConfigList")) {
+            done =
+                    done.thenCompose(
+                            _ ->
+                                    update(
+                                            request,
+                                            config.text("topicName"),
+                                            config,
+                                            config.object("attributes")));
+        }
+        request.after(done, _ -> request.reply());
+    }
+
+    private CompletionStage<?> update(
+            Request request, String name, Fields config, Fields attributes) {
+        int queues = config.integer("writeQueueNums");
+        int permission = config.integer("perm");
+        if (queues < 1 || queues != config.integer("readQueueNums")) {
+            throw invalid(
+                    "readQueueNums and writeQueueNums must be one number from 1 on: the topic's"
+                            + " partitions");
+        } else if ((permission & ~7) != 0) {
+            throw invalid("perm is 2 (write), 4 (read), 6 (both) or 0, not " + permission);
+        } else if (name.equals(NameServer.TEMPLATE_TOPIC)) {
+            throw invalid(
+                    "the queues of " + name + " are topics.defaults.partitions in mortise.yaml");
+        }
+        String type = messageType(attributes);
+        boolean order = config.flag("order", false);
+        Caller caller = request.caller();
+        return remoting.audit(
+                request,
+                "UPDATE_AND_CREATE_TOPIC",
+                "topic " + services.names().stored(name),
+                () -> {
+                    CompletionStage<Topic> sized;
+                    if (catalog.find(caller.tenant(), name) == null) {
+                        catalog.requireCreating(caller, name);
+                        sized = catalog.create(caller.tenant(), name, queues);
+                    } else {
+                        sized = resize(catalog.require(caller, Operation.ALTER, name), queues);
+                    }
+                    return sized.thenCompose(
+                            topic ->
+                                    catalog.configure(
+                                            topic,
+                                            new TopicSettings(
+                                                    permission & TopicSettings.DEFAULT.permission(),
+                                                    type == null
+                                                            ? catalog.settings(topic).messageType()
+                                                            : type,
+                                                    order)));
+                });
+    }
+
+    private CompletionStage<Topic> resize(Topic topic, int queues) {
+        if (queues < topic.partitionCount()) {
+            throw invalid(
+                    "topic '%s' has %d queues, and Mortise takes none away"
+                            .formatted(topic.name(), topic.partitionCount()));
+        }
+        return queues == topic.partitionCount()
+                ? completedFuture(topic)
+                : services.broker()
+                        .topics()
+                        .addPartitions(topic.id(), queues)
+                        .thenCompose(_ -> topic.opened())
+                        .thenApply(_ -> topic);
+    }
+
+    /** Null if the attributes do not speak of it. */
+    private static @Nullable String messageType(Fields attributes) {
+        String type = null;
+        for (String name : attributes.values().keySet()) {
+            switch (name) {
+                case "+" + TYPE, TYPE -> type = attributes.text(name).toUpperCase(Locale.ROOT);
+                case "-" + TYPE -> type = TopicSettings.DEFAULT.messageType();
+                default ->
+                        throw invalid(
+                                "Mortise knows the attribute "
+                                        + TYPE
+                                        + " only, not '"
+                                        + name
+                                        + "'; 'mortise topic' sets retention and compaction");
+            }
+        }
+        if (type != null && !TopicSettings.MESSAGE_TYPES.contains(type)) {
+            throw invalid(
+                    TYPE + " is one of " + TopicSettings.MESSAGE_TYPES + ", not '" + type + "'");
+        }
+        return type;
+    }
+
+    private static RefusedException invalid(String why) {
+        return new RefusedException(Reason.INVALID_REQUEST, why);
+    }
+
+    /** Tools ask the broker, then the name server: the second finds nothing left. */
+    void delete(Request request) {
+        String name = request.fields().text("topic");
+        if (catalog.find(request.caller().tenant(), name) == null) {
+            catalog.find(request.caller(), Operation.DELETE, name);
+            request.reply();
+            return;
+        }
+        remoting.audited(
+                request,
+                "DELETE_TOPIC",
+                "topic " + services.names().stored(name),
+                () ->
+                        services.broker()
+                                .topics()
+                                .delete(
+                                        catalog.require(request.caller(), Operation.DELETE, name)
+                                                .id()));
+    }
+
+    void config(Request request) {
+        String name = request.fields().text("topic");
+        request.replyJson(
+                config(name, catalog.require(request.caller(), Operation.DESCRIBE, name)));
+    }
+
+    void configs(Request request) {
+        Map<String, Object> table = new TreeMap<>();
+        catalog.all(request.caller())
+                .forEach((name, topic) -> table.put(name, config(name, topic)));
+        request.replyJson(Json.object("topicConfigTable", table));
+    }
+
+    private Object config(String name, Topic topic) {
+        TopicSettings settings = catalog.settings(topic);
+        boolean typed = !settings.messageType().equals(TopicSettings.DEFAULT.messageType());
+        return Json.object(
+                "topicName",
+                name,
+                "readQueueNums",
+                topic.partitionCount(),
+                "writeQueueNums",
+                topic.partitionCount(),
+                "perm",
+                settings.permission(),
+                "order",
+                settings.order(),
+                "topicFilterType",
+                "SINGLE_TAG",
+                "topicSysFlag",
+                0,
+                "attributes",
+                typed ? Map.of(TYPE, settings.messageType()) : Map.of());
+    }
+
+    void statistics(Request request) {
+        String name = request.fields().text("topic");
+        Topic topic = catalog.require(request.caller(), Operation.DESCRIBE, name);
+        Map<Object, Object> table = new LinkedHashMap<>();
+        for (int i = 0; i < topic.partitionCount(); i++) {
+            Partition partition = Catalog.partition(topic, i);
+            table.put(
+                    remoting.queue(name, i),
+                    Json.object(
+                            "minOffset",
+                            partition.logStartOffset(),
+                            "maxOffset",
+                            partition.lastStableOffset(),
+                            "lastUpdateTimestamp",
+                            Math.max(0, partition.maxTimestampMillis())));
+        }
+        request.replyJson(Map.of("offsetTable", table));
+    }
+}

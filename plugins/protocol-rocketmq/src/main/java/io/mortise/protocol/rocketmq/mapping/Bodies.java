@@ -1,0 +1,103 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.mapping;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.protocol.rocketmq.codec.Properties;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Records;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.InflaterInputStream;
+
+/** The bodies of remoting's sends: compressed, or several messages in one. */
+public final class Bodies {
+    private static final int COMPRESSED = 1;
+    private static final int LZ4 = 1;
+    private static final int ZSTD = 2;
+    private static final int ZLIB = 3;
+
+    /** Size, magic number, checksum, flag, length of the body. */
+    private static final int BATCH_ENTRY_BYTES = 5 * Integer.BYTES;
+
+    private Bodies() {}
+
+    /**
+     * The body as the application gave it: other protocols' readers know nothing of RocketMQ's
+     * compression.
+     *
+     * @throws RefusedException CORRUPT
+     */
+    public static byte[] plain(byte[] body, int systemFlag, int maxBytes, Records records) {
+        if ((systemFlag & COMPRESSED) == 0) {
+            return body;
+        }
+        byte[] plain =
+                switch (systemFlag >> 8 & 7) {
+                    case 0, ZLIB -> inflate(body, maxBytes);
+                    case LZ4 -> records.decompress(Records.Compression.LZ4_FRAME, body, maxBytes);
+                    case ZSTD -> records.decompress(Records.Compression.ZSTD, body, maxBytes);
+                    default -> null;
+                };
+        if (plain == null) {
+            throw new RefusedException(
+                    Reason.CORRUPT,
+                    "the body cannot be decompressed, or has more than "
+                            + maxBytes
+                            + " bytes then (maxMessageSize)");
+        }
+        return plain;
+    }
+
+    private static byte @Nullable [] inflate(byte[] body, int maxBytes) {
+        try (var in = new InflaterInputStream(new ByteArrayInputStream(body))) {
+            byte[] plain = in.readNBytes(maxBytes);
+            return in.read() < 0 ? plain : null;
+        } catch (IOException malformed) {
+            return null;
+        }
+    }
+
+    /**
+     * The messages in the body of a batch.
+     *
+     * @throws RefusedException CORRUPT
+     */
+    public static List<RocketMessage> batch(RocketMessage whole) {
+        List<RocketMessage> messages = new ArrayList<>();
+        ByteBuffer in = ByteBuffer.wrap(whole.body());
+        while (in.hasRemaining()) {
+            ByteBuffer head = ByteBuffer.wrap(take(in, BATCH_ENTRY_BYTES));
+            byte[] body = take(in, head.getInt(16));
+            byte[] properties = take(in, ByteBuffer.wrap(take(in, Short.BYTES)).getShort());
+            messages.add(
+                    new RocketMessage(
+                            Properties.parse(new String(properties, UTF_8)),
+                            body,
+                            head.getInt(12),
+                            whole.bornMillis(),
+                            whole.bornHost(),
+                            whole.reconsumeTimes()));
+        }
+        return messages;
+    }
+
+    private static byte[] take(ByteBuffer in, int length) {
+        if (length < 0 || length > in.remaining()) {
+            throw new RefusedException(
+                    Reason.CORRUPT,
+                    "a batch names " + length + " bytes where it has " + in.remaining());
+        }
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,108 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.mapping;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.protocol.rocketmq.codec.Properties;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Records;
+import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.record.Header;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What a subscription selects of a topic, by tags or by SQL92. Immutable. */
+public final class Filter {
+    /** Selects every message. */
+    public static final Filter ALL = new Filter(_ -> true);
+
+    /** A text, which stays as it is, or one of RocketMQ's own operators with its text. */
+    private static final Pattern TEXT_OR_OPERATOR =
+            Pattern.compile(
+                    "'[^']*+'|\\b(CONTAINS|STARTSWITH|ENDSWITH)\\s*+'((?:[^']++|'')*+)'",
+                    Pattern.CASE_INSENSITIVE);
+
+    private final Predicate<Map<String, String>> condition;
+
+    private Filter(Predicate<Map<String, String>> condition) {
+        this.condition = condition;
+    }
+
+    /**
+     * @param type {@code TAG} or {@code SQL92}; empty is {@code TAG}
+     * @throws RefusedException INVALID_REQUEST, saying what is wrong
+     */
+    public static Filter of(String type, String expression, Records records) {
+        return switch (type) {
+            case "", "TAG" -> tags(expression);
+            case "SQL92" -> sql(expression, records);
+            default ->
+                    throw new RefusedException(
+                            Reason.INVALID_REQUEST,
+                            "the type of an expression is TAG or SQL92, not '" + type + "'");
+        };
+    }
+
+    private static Filter tags(String expression) {
+        if (expression.isBlank() || expression.strip().equals("*")) {
+            return ALL;
+        }
+        Set<String> tags = new HashSet<>();
+        for (String tag : expression.split("\\|\\|", -1)) {
+            tags.add(tag.strip());
+        }
+        return new Filter(properties -> tags.contains(properties.get(Properties.TAGS)));
+    }
+
+    private static Filter sql(String expression, Records records) {
+        try {
+            Predicate<List<Header>> selector =
+                    records.selector(
+                            TEXT_OR_OPERATOR
+                                    .matcher(expression)
+                                    .replaceAll(
+                                            it ->
+                                                    Matcher.quoteReplacement(
+                                                            it.group(1) == null
+                                                                    ? it.group()
+                                                                    : like(
+                                                                            it.group(1),
+                                                                            it.group(2)))));
+            return new Filter(properties -> selector.test(headers(properties)));
+        } catch (IllegalArgumentException wrong) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST, "SQL92 expression: " + wrong.getMessage());
+        }
+    }
+
+    private static String like(String operator, String text) {
+        String before = operator.equalsIgnoreCase("STARTSWITH") ? "" : "%";
+        String after = operator.equalsIgnoreCase("ENDSWITH") ? "" : "%";
+        return "LIKE '" + before + text.replaceAll("[!%_]", "!$0") + after + "' ESCAPE '!'";
+    }
+
+    private static List<Header> headers(Map<String, String> properties) {
+        List<Header> headers = new ArrayList<>(properties.size());
+        properties.forEach((name, value) -> headers.add(new Header(name, value.getBytes(UTF_8))));
+        return headers;
+    }
+
+    /** Whether it selects a message of the log, of any protocol. */
+    public boolean selects(StoredMessage message) {
+        return this == ALL || condition.test(MessageMapping.properties(message));
+    }
+
+    /** Whether it selects a message with these properties. */
+    public boolean selects(Map<String, String> properties) {
+        return condition.test(properties);
+    }
+}

@@ -1,0 +1,223 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.mapping;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.protocol.rocketmq.codec.Properties;
+import io.mortise.spi.broker.HeldMessage;
+import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.record.Header;
+import io.mortise.spi.record.HeaderNames;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Messages to records and back. Properties are headers for the readers of other protocols; for
+ * RocketMQ's own, the reserved header {@code m.m} has all that a message is besides its body.
+ */
+public final class MessageMapping {
+    /** Of the reserved header. */
+    static final char LETTER = 'm';
+
+    // Where its parts are. Behind the address come the port, four bytes, and the properties as
+    // text.
+    static final int SYSTEM_FLAG = 0;
+    static final int FLAG = 1;
+    static final int RECONSUME_TIMES = 5;
+    static final int BORN_MILLIS = 9;
+    static final int ADDRESS_BYTES = 17;
+    static final int ADDRESS = 18;
+
+    private static final String HEADER = HeaderNames.RESERVED_PREFIX + LETTER;
+    private static final int COMMITTED = 8;
+    private static final String ESCAPE = "user.";
+    private static final String RECORD_KEY = "record-key";
+    private static final InetSocketAddress NOWHERE = new InetSocketAddress(address(new byte[4]), 0);
+
+    private MessageMapping() {}
+
+    /** The record's key: the message group, or else the first of its keys, or else none. */
+    public static byte @Nullable [] key(RocketMessage message) {
+        String group = message.properties().get(Properties.SHARDING_KEY);
+        String keys = message.properties().getOrDefault(Properties.KEYS, "").strip();
+        int blank = keys.indexOf(' ');
+        String key = group != null ? group : blank < 0 ? keys : keys.substring(0, blank);
+        return key.isEmpty() ? null : key.getBytes(UTF_8);
+    }
+
+    /** The record's headers. */
+    public static List<Header> headers(RocketMessage message) {
+        List<Header> headers = new ArrayList<>(message.properties().size() + 1);
+        headers.add(new Header(HEADER, reserved(message)));
+        for (Map.Entry<String, String> each : message.properties().entrySet()) {
+            headers.add(new Header(headerName(each.getKey()), each.getValue().getBytes(UTF_8)));
+        }
+        return headers;
+    }
+
+    private static String headerName(String property) {
+        if (property.equals(Properties.CORRELATION_ID)) {
+            return HeaderNames.CORRELATION_ID;
+        }
+        return reservedBehindEscapes(property) ? ESCAPE + property : property;
+    }
+
+    private static boolean reservedBehindEscapes(String name) {
+        int at = 0;
+        while (name.startsWith(ESCAPE, at)) {
+            at += ESCAPE.length();
+        }
+        return name.startsWith(HeaderNames.RESERVED_PREFIX, at);
+    }
+
+    /** The value of the reserved header. */
+    static byte[] reserved(RocketMessage message) {
+        byte[] address = message.bornHost().getAddress().getAddress();
+        byte[] properties = Properties.text(message.properties()).getBytes(UTF_8);
+        return ByteBuffer.allocate(ADDRESS + address.length + Integer.BYTES + properties.length)
+                .put((byte) (message.transactional() ? COMMITTED : 0))
+                .putInt(message.flag())
+                .putInt(message.reconsumeTimes())
+                .putLong(message.bornMillis())
+                .put((byte) address.length)
+                .put(address)
+                .putInt(message.bornHost().getPort())
+                .put(properties)
+                .array();
+    }
+
+    /** Where the properties begin in the value of a reserved header. */
+    static int propertiesIndex(ByteBuf reserved) {
+        return ADDRESS + reserved.getByte(ADDRESS_BYTES) + Integer.BYTES;
+    }
+
+    /**
+     * A message of any protocol as RocketMQ's clients see it; nothing of {@code stored} is kept.
+     */
+    public static RocketMessage message(StoredMessage stored) {
+        byte[] body = ByteBufUtil.getBytes(stored.payload());
+        ByteBuf own = stored.reserved(LETTER);
+        if (own == null) {
+            return new RocketMessage(
+                    foreignProperties(stored), body, 0, stored.timestampMillis(), NOWHERE, 0);
+        }
+        return message(own, body);
+    }
+
+    /** A message for the kernel to hold. */
+    public static HeldMessage held(RocketMessage message, long dueMillis) {
+        return HeldMessage.of(key(message), message.body(), headers(message), dueMillis);
+    }
+
+    /** What was given to {@link #held}. */
+    public static RocketMessage message(HeldMessage held) {
+        byte[] own =
+                held.headers().stream()
+                        .filter(it -> it.name().equals(HEADER))
+                        .findFirst()
+                        .orElseThrow()
+                        .value();
+        return message(
+                Unpooled.wrappedBuffer(Objects.requireNonNull(own)),
+                Objects.requireNonNullElse(held.value(), new byte[0]));
+    }
+
+    private static RocketMessage message(ByteBuf own, byte[] body) {
+        byte[] address = ByteBufUtil.getBytes(own, ADDRESS, own.getByte(ADDRESS_BYTES));
+        var host = new InetSocketAddress(address(address), own.getInt(ADDRESS + address.length));
+        return new RocketMessage(
+                properties(own),
+                body,
+                own.getInt(FLAG),
+                own.getLong(BORN_MILLIS),
+                host,
+                own.getInt(RECONSUME_TIMES));
+    }
+
+    /** The properties of {@link #message} alone. */
+    public static Map<String, String> properties(StoredMessage stored) {
+        ByteBuf own = stored.reserved(LETTER);
+        return own == null ? foreignProperties(stored) : properties(own);
+    }
+
+    private static Map<String, String> properties(ByteBuf reserved) {
+        int from = propertiesIndex(reserved);
+        return Properties.parse(reserved.toString(from, reserved.writerIndex() - from, UTF_8));
+    }
+
+    /** The value of the reserved header that a message of another protocol would have. */
+    static ByteBuf reservedOfForeign(StoredMessage stored) {
+        return Unpooled.wrappedBuffer(
+                reserved(
+                        new RocketMessage(
+                                foreignProperties(stored),
+                                new byte[0],
+                                0,
+                                stored.timestampMillis(),
+                                NOWHERE,
+                                0)));
+    }
+
+    private static Map<String, String> foreignProperties(StoredMessage stored) {
+        Map<String, String> properties = new LinkedHashMap<>();
+        List<Header> headers = new ArrayList<>(stored.headers());
+        String address = stored.address().toString();
+        int slash = address.indexOf('/');
+        if (slash >= 0) {
+            headers.add(new Header(RECORD_KEY, address.substring(slash + 1).getBytes(UTF_8)));
+        }
+        int room = Properties.MAX_BYTES;
+        for (Header header : headers) {
+            String name = propertyName(header.name());
+            int bytes = ByteBufUtil.utf8Bytes(name) + header.value().length + 2;
+            String value = bytes <= room ? text(header.value()) : "";
+            if (!value.isEmpty()
+                    && Properties.expressible(name, value)
+                    && properties.putIfAbsent(name, value) == null) {
+                room -= bytes;
+            }
+        }
+        return properties;
+    }
+
+    private static String propertyName(String header) {
+        return switch (header) {
+            case HeaderNames.CORRELATION_ID -> Properties.CORRELATION_ID;
+            case RECORD_KEY -> Properties.KEYS;
+            default ->
+                    header.startsWith(ESCAPE) && reservedBehindEscapes(header)
+                            ? header.substring(ESCAPE.length())
+                            : header;
+        };
+    }
+
+    /** Empty if it is not UTF-8. */
+    private static String text(byte[] value) {
+        return ByteBufUtil.isText(Unpooled.wrappedBuffer(value), UTF_8)
+                ? new String(value, UTF_8)
+                : "";
+    }
+
+    private static InetAddress address(byte[] bytes) {
+        try {
+            return InetAddress.getByAddress(bytes);
+        } catch (UnknownHostException wrongLength) {
+            throw new IllegalArgumentException(
+                    "an address of " + bytes.length + " bytes", wrongLength);
+        }
+    }
+}

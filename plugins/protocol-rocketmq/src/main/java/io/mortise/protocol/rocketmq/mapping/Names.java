@@ -1,0 +1,156 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.mapping;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What RocketMQ's clients call topics. Its names may have {@code %} and {@code |} but no dot, ours
+ * the other way round: {@code %} is a dot and {@code |} is {@code .-.}. Each topic has one name; a
+ * second that would lead to it is refused. Immutable.
+ */
+public final class Names {
+    public static final String RETRY = "%RETRY%";
+    public static final String DEAD_LETTERS = "%DLQ%";
+
+    private static final String STORED_RETRY = "rocketmq.retry.";
+    private static final String STORED_DEAD_LETTERS = "rocketmq.dlq.";
+    private static final int MAX_TOPIC_CHARACTERS = 127;
+
+    /** So that the name of its retry topic is not too long for the kernel. */
+    private static final int MAX_GROUP_CHARACTERS = 230;
+
+    private final Map<String, String> topicsByAlias = new HashMap<>();
+    private final Map<String, String> aliasesByTopic = new HashMap<>();
+
+    /**
+     * @param aliases as {@code alias=topic, alias=topic}
+     * @throws RefusedException naming the entry that is wrong
+     */
+    public Names(String aliases) {
+        for (String entry : aliases.split(",", -1)) {
+            String[] sides = entry.split("=", -1);
+            if (sides.length == 2) {
+                addAlias(sides[0].strip(), sides[1].strip());
+            } else if (!entry.isBlank()) {
+                throw new RefusedException(
+                        Reason.INVALID_CONFIG,
+                        "topicAliases: '" + entry.strip() + "' is not alias=topic");
+            }
+        }
+    }
+
+    private void addAlias(String alias, String topic) {
+        if (!legal(alias, MAX_TOPIC_CHARACTERS) || groupOf(alias) != null || topic.isEmpty()) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "topicAliases: RocketMQ cannot call '" + topic + "' '" + alias + "'");
+        }
+        if (topicsByAlias.put(alias, topic) != null || aliasesByTopic.put(topic, alias) != null) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "topicAliases: '" + alias + "' or '" + topic + "' is there twice");
+        }
+    }
+
+    /**
+     * The topic that a client's name means.
+     *
+     * @throws RefusedException INVALID_TOPIC_NAME
+     */
+    public String stored(String name) {
+        String aliased = topicsByAlias.get(name);
+        if (aliased != null) {
+            return aliased;
+        }
+        String group = groupOf(name);
+        if (group != null) {
+            return (name.startsWith(RETRY) ? STORED_RETRY : STORED_DEAD_LETTERS)
+                    + storedGroup(group);
+        }
+        if (!legal(name, MAX_TOPIC_CHARACTERS)) {
+            throw illegal(Reason.INVALID_TOPIC_NAME, "topic", name, MAX_TOPIC_CHARACTERS);
+        }
+        String stored = escape(name);
+        if (!name.equals(spelled(stored))) {
+            throw new RefusedException(
+                    Reason.INVALID_TOPIC_NAME,
+                    "topic '%s' collides with '%s': both would be stored as '%s'"
+                            .formatted(name, spelled(stored), stored));
+        }
+        return stored;
+    }
+
+    /** What clients call a topic; null if it is too long for them, or an alias has its name. */
+    public @Nullable String spelled(String topic) {
+        String alias = aliasesByTopic.get(topic);
+        if (alias != null) {
+            return alias;
+        } else if (topic.startsWith(STORED_RETRY)) {
+            return RETRY + unescape(topic.substring(STORED_RETRY.length()));
+        } else if (topic.startsWith(STORED_DEAD_LETTERS)) {
+            return DEAD_LETTERS + unescape(topic.substring(STORED_DEAD_LETTERS.length()));
+        }
+        String name = unescape(topic);
+        return name.length() > MAX_TOPIC_CHARACTERS
+                        || topicsByAlias.containsKey(name)
+                        || groupOf(name) != null
+                ? null
+                : name;
+    }
+
+    /** The group whose retry or dead-letter topic a client's name is, or null. */
+    public static @Nullable String groupOf(String name) {
+        if (name.startsWith(RETRY)) {
+            return name.substring(RETRY.length());
+        }
+        return name.startsWith(DEAD_LETTERS) ? name.substring(DEAD_LETTERS.length()) : null;
+    }
+
+    /**
+     * @return {@code group}
+     * @throws RefusedException INVALID_REQUEST: it is no name of a group
+     */
+    public static String checkGroup(String group) {
+        if (!legal(group, MAX_GROUP_CHARACTERS) || group.contains("%-%") || group.contains("%-|")) {
+            throw illegal(Reason.INVALID_REQUEST, "group", group, MAX_GROUP_CHARACTERS);
+        }
+        return group;
+    }
+
+    private static String storedGroup(String group) {
+        return escape(checkGroup(group));
+    }
+
+    private static String escape(String name) {
+        return name.replace('%', '.').replace("|", ".-.");
+    }
+
+    private static String unescape(String stored) {
+        return stored.replace(".-.", "|").replace('.', '%');
+    }
+
+    private static boolean legal(String name, int most) {
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if (c > '|' || !(Character.isLetterOrDigit(c) || "_-%|".indexOf(c) >= 0)) {
+                return false;
+            }
+        }
+        return !name.isEmpty() && name.length() <= most;
+    }
+
+    private static RefusedException illegal(Reason reason, String kind, String name, int most) {
+        String shown = name.length() > most ? name.substring(0, most) + "..." : name;
+        return new RefusedException(
+                reason,
+                "%s '%s' is not 1 to %d characters of [%%|a-zA-Z0-9_-]; write %% for a dot"
+                        .formatted(kind, shown, most));
+    }
+}

@@ -1,0 +1,154 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.protocol.rocketmq.codec.Command;
+import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.Security;
+import io.mortise.spi.security.SigningKey;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/**
+ * Who the requests of one connection come from. Each is signed by itself, alike in ACL 1.0 and 2.0:
+ * HMAC-SHA1 over the values of its fields, in the order of their names, and its body. On the
+ * connection's loop.
+ */
+final class Login {
+    private static final String ACCESS_KEY = "AccessKey";
+    private static final String SIGNATURE = "Signature";
+
+    /** Clients up to 4.9.3 add this field after they have signed. */
+    private static final String UNSIGNED_FIELD = "_UNIQUE_KEY_QUERY";
+
+    private static final int VERSION_4_9_3 = 399;
+    private static final int MAX_PRINCIPALS = 64;
+
+    private final Security security;
+    private final Connection connection;
+    private final Set<Principal> principals = new HashSet<>();
+
+    // The last client that was let in.
+    private @Nullable Caller caller;
+    private @Nullable String accessKey;
+    private @Nullable SigningKey key;
+    private long rulesVersion;
+
+    Login(Security security, Connection connection) {
+        this.security = security;
+        this.connection = connection;
+    }
+
+    /** Null if {@link #verify} has to find out. */
+    @Nullable Caller known(Command request) {
+        if (caller == null || !Objects.equals(accessKey, request.fields().optional(ACCESS_KEY))) {
+            return null;
+        }
+        boolean holds =
+                key == null
+                        ? rulesVersion == security.version()
+                        : key.verifies(
+                                signature(request),
+                                ByteBuffer.wrap(values(request)),
+                                ByteBuffer.wrap(request.body()));
+        return holds ? caller : null;
+    }
+
+    /** Tells {@code outcome} on the loop, either of the two. */
+    void verify(Command request, BiConsumer<@Nullable Caller, @Nullable Refusal> outcome) {
+        String name = request.fields().optional(ACCESS_KEY);
+        long version = security.version();
+        var claimed = new Credentials(name, null, "", "rocketmq", connection.remote());
+        Security.AuthenticationCallback callback =
+                (admission, refusal) -> {
+                    if (admission == null) {
+                        outcome.accept(
+                                null,
+                                name == null
+                                        ? new Refusal(
+                                                Reason.NOT_AUTHENTICATED,
+                                                "No accessKey is configured: this broker wants"
+                                                        + " signed requests")
+                                        : refusal);
+                    } else if (principals.size() == MAX_PRINCIPALS
+                            && !principals.contains(admission.principal())) {
+                        outcome.accept(
+                                null,
+                                new Refusal(
+                                        Reason.NOT_AUTHORIZED,
+                                        "a connection acts for "
+                                                + MAX_PRINCIPALS
+                                                + " users at most"));
+                    } else {
+                        outcome.accept(admit(name, admission.principal(), version), null);
+                    }
+                };
+        if (name == null) {
+            security.authenticate(claimed, connection.channel().eventLoop(), callback);
+        } else {
+            byte[] values = values(request);
+            byte[] signed =
+                    ByteBuffer.allocate(values.length + request.body().length)
+                            .put(values)
+                            .put(request.body())
+                            .array();
+            security.verify(
+                    claimed,
+                    signature(request),
+                    signed,
+                    connection.channel().eventLoop(),
+                    callback);
+        }
+    }
+
+    private Caller admit(@Nullable String name, Principal principal, long version) {
+        principals.add(principal);
+        accessKey = name;
+        key = principal.anonymous() ? null : security.signingKey(principal);
+        rulesVersion = version;
+        caller = new Caller(security, principal, connection.remote().getAddress().getHostAddress());
+        return caller;
+    }
+
+    boolean actsForOneOf(Set<Principal> revoked) {
+        return !Collections.disjoint(principals, revoked);
+    }
+
+    private static byte[] values(Command request) {
+        var values = new StringBuilder(256);
+        new TreeMap<String, Object>(request.fields().values())
+                .forEach(
+                        (name, value) -> {
+                            if (!name.equals(SIGNATURE)
+                                    && !(name.equals(UNSIGNED_FIELD)
+                                            && request.version() <= VERSION_4_9_3)) {
+                                values.append(value);
+                            }
+                        });
+        return values.toString().getBytes(UTF_8);
+    }
+
+    private static byte[] signature(Command request) {
+        try {
+            return Base64.getDecoder().decode(request.fields().text(SIGNATURE, ""));
+        } catch (IllegalArgumentException noBase64) {
+            return new byte[0];
+        }
+    }
+}

@@ -1,0 +1,33 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.session;
+
+import io.mortise.protocol.rocketmq.codec.Fields;
+import io.mortise.protocol.rocketmq.core.Caller;
+
+import java.util.Map;
+
+/**
+ * A client in a producer or consumer group, as its last heartbeat has it.
+ *
+ * @param seenMillis of that heartbeat, since 1970
+ * @param data RocketMQ's ConsumerData or ProducerData as it came
+ * @param subscriptions by topic; a producer has none
+ */
+public record Member(
+        RemotingConnection connection,
+        Caller caller,
+        String clientId,
+        String language,
+        int version,
+        long seenMillis,
+        Fields data,
+        Map<String, Subscription> subscriptions) {
+    public Member {
+        subscriptions = Map.copyOf(subscriptions);
+    }
+
+    public boolean broadcasting() {
+        return data.text("messageModel", "").equalsIgnoreCase("BROADCASTING");
+    }
+}

@@ -1,0 +1,49 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.session;
+
+import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.GroupOffsets;
+import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.Topic;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Offsets that an operator has set while the group was consuming. Until a consumer has been told,
+ * with its next pull, what it commits for that queue is from before and does not count. Any thread.
+ */
+public final class OffsetResets {
+    private record Key(GroupId group, TopicId topic, int partition) {}
+
+    private final GroupOffsets offsets;
+    private final Map<Key, Long> untold = new ConcurrentHashMap<>();
+
+    public OffsetResets(GroupOffsets offsets) {
+        this.offsets = offsets;
+    }
+
+    /**
+     * @param online whether the group has members
+     */
+    public synchronized void reset(
+            GroupId group, Topic topic, int partition, long offset, boolean online) {
+        offsets.commit(group, topic, partition, offset);
+        untold.compute(new Key(group, topic.id(), partition), (_, _) -> online ? offset : null);
+    }
+
+    /** A consumer's commit. */
+    public synchronized void commit(GroupId group, Topic topic, int partition, long offset) {
+        if (untold.isEmpty() || !untold.containsKey(new Key(group, topic.id(), partition))) {
+            offsets.commit(group, topic, partition, offset);
+        }
+    }
+
+    /** The offset that a consumer is to be told now, or -1. */
+    public long take(GroupId group, Topic topic, int partition) {
+        Long offset =
+                untold.isEmpty() ? null : untold.remove(new Key(group, topic.id(), partition));
+        return offset == null ? -1 : offset;
+    }
+}

@@ -1,0 +1,61 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.session;
+
+import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.GroupOffsets;
+import io.mortise.spi.runtime.Clock;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Which orderly consumer has which queue. Kept in memory, as RocketMQ does. Any thread. */
+public final class QueueLocks {
+    /** Clients renew every 20 seconds, and give a queue up 30 seconds after they last did. */
+    private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private record Lease(String clientId, long sinceNanos) {}
+
+    private final Clock clock;
+    private final Map<GroupId, Map<GroupOffsets.QueueId, Lease>> groups = new HashMap<>();
+
+    public QueueLocks(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** Takes or renews; false while another client has it. */
+    public synchronized boolean lock(GroupId group, GroupOffsets.QueueId queue, String clientId) {
+        Map<GroupOffsets.QueueId, Lease> leases =
+                groups.computeIfAbsent(group, _ -> new HashMap<>());
+        Lease lease = leases.get(queue);
+        if (lease != null && holds(lease) && !lease.clientId().equals(clientId)) {
+            return false;
+        }
+        leases.put(queue, new Lease(clientId, clock.nanoTime()));
+        return true;
+    }
+
+    /** Does nothing unless that client has it. */
+    public synchronized void unlock(GroupId group, GroupOffsets.QueueId queue, String clientId) {
+        Map<GroupOffsets.QueueId, Lease> leases = groups.get(group);
+        if (leases != null) {
+            leases.computeIfPresent(
+                    queue, (_, lease) -> lease.clientId().equals(clientId) ? null : lease);
+        }
+    }
+
+    /** Whether the group consumes in order. */
+    public synchronized boolean anyHeldBy(GroupId group) {
+        return groups.getOrDefault(group, Map.of()).values().stream().anyMatch(this::holds);
+    }
+
+    public synchronized void forgetExpired() {
+        groups.values().forEach(leases -> leases.values().removeIf(it -> !holds(it)));
+        groups.values().removeIf(Map::isEmpty);
+    }
+
+    private boolean holds(Lease lease) {
+        return clock.nanoTime() - lease.sinceNanos() < LEASE_NANOS;
+    }
+}

@@ -1,0 +1,116 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.session;
+
+import io.mortise.protocol.rocketmq.codec.Fields;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.mapping.Filter;
+import io.mortise.protocol.rocketmq.mapping.StoredForm;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Records;
+import io.mortise.spi.broker.Topic;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+
+/** What one connection keeps of the queues that it reads, while it does. On its loop. */
+public final class QueueReaders {
+    private final Services services;
+    private final Executor loop;
+    private final InetSocketAddress storeHost;
+    private final Map<Partition, Reading> readings = new HashMap<>();
+    private boolean closed;
+
+    /** Of one queue. */
+    public static final class Reading {
+        private final Records.Reader reader;
+        private final StoredForm form;
+        private @Nullable Subscription subscription;
+        private boolean used;
+
+        private Reading(Records.Reader reader, StoredForm form) {
+            this.reader = reader;
+            this.form = form;
+        }
+
+        public Records.Reader reader() {
+            return reader;
+        }
+
+        public StoredForm form() {
+            return form;
+        }
+
+        /** The filter that a pull brings with it; compiled once while it stays the same. */
+        public Filter filter(String type, String expression, Records records) {
+            if (subscription == null
+                    || !subscription.type().equals(type)
+                    || !subscription.expression().equals(expression)) {
+                subscription =
+                        new Subscription(
+                                type,
+                                expression,
+                                0,
+                                Filter.of(type, expression, records),
+                                Fields.NONE);
+            }
+            return subscription.filter();
+        }
+    }
+
+    QueueReaders(Services services, Executor loop, InetSocketAddress storeHost) {
+        this.services = services;
+        this.loop = loop;
+        this.storeHost = storeHost;
+    }
+
+    /** To be asked anew for each read. */
+    public Reading of(Partition partition) {
+        Reading reading = readings.get(partition);
+        if (reading == null) {
+            reading =
+                    new Reading(
+                            services.records().reader(partition, loop), form(partition.topic()));
+            if (closed) {
+                reading.reader.close();
+            } else {
+                readings.put(partition, reading);
+            }
+        }
+        reading.used = true;
+        return reading;
+    }
+
+    /** A new one. Any thread. */
+    public StoredForm form(Topic topic) {
+        return new StoredForm(
+                topic,
+                Objects.requireNonNullElse(services.names().spelled(topic.name()), topic.name()),
+                storeHost,
+                services.settings().clusterName());
+    }
+
+    /** Of those that were not asked for since the last call. */
+    void closeIdle() {
+        for (Iterator<Reading> each = readings.values().iterator(); each.hasNext(); ) {
+            Reading reading = each.next();
+            if (!reading.used) {
+                reading.reader.close();
+                each.remove();
+            }
+            reading.used = false;
+        }
+    }
+
+    void close() {
+        closed = true;
+        readings.values().forEach(it -> it.reader.close());
+        readings.clear();
+    }
+}

@@ -1,0 +1,473 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.session;
+
+import io.mortise.connections.FrameAssembler;
+import io.mortise.protocol.rocketmq.codec.Command;
+import io.mortise.protocol.rocketmq.codec.Frames;
+import io.mortise.protocol.rocketmq.codec.MalformedException;
+import io.mortise.protocol.rocketmq.codec.ResponseCode;
+import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.protocol.rocketmq.core.Listening;
+import io.mortise.protocol.rocketmq.core.Sender;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Broker;
+import io.mortise.spi.protocol.ConnectedClient;
+import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.security.Principal;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.util.NetUtil;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One client's connection. Requests begin in the order in which they come, and are answered as they
+ * end. Everything happens on its event loop, unless it says otherwise.
+ */
+public final class RemotingConnection extends ChannelInboundHandlerAdapter
+        implements FrameAssembler.Frames, ConnectedClient {
+    private static final Logger LOG = LoggerFactory.getLogger(RemotingConnection.class);
+
+    /** RocketMQ's own limit of a frame. */
+    private static final int MAX_FRAME_BYTES = 16 << 20;
+
+    /** Requests without an answer, past which the connection is not read. */
+    private static final int MAX_OPEN_REQUESTS = 32_768;
+
+    /** Of these, reads from the disk. */
+    private static final int MAX_READS = 32;
+
+    private static final int SWEEP_SECONDS = 10;
+
+    /** As in RocketMQ, two minutes; clients send a heartbeat every 30 seconds. */
+    private static final int MAX_SILENT_SWEEPS = 12;
+
+    private final Connection connection;
+    private final Channel channel;
+    private final Services services;
+    private final Clients clients;
+    private final Handler handler;
+    private final Login login;
+    private final Sender sender;
+    private final QueueReaders readers;
+    private final InetSocketAddress storeHost;
+    private final FrameAssembler assembler = new FrameAssembler();
+    private final Map<Integer, CompletableFuture<Command>> calls = new HashMap<>();
+    private final Set<Runnable> waits = new LinkedHashSet<>();
+    private final Runnable flush = this::flush;
+    private final Future<?> sweeping;
+    private int openRequests;
+    private int reads;
+    private int silentSweeps;
+    private int nextOpaque;
+    private boolean binary;
+    private boolean verifying;
+    private boolean reading;
+    private boolean paused;
+    private boolean flushing;
+    private boolean ending;
+
+    public RemotingConnection(
+            Connection connection, Services services, Clients clients, Handler handler) {
+        this.connection = connection;
+        this.channel = connection.channel();
+        this.services = services;
+        this.clients = clients;
+        this.handler = handler;
+        this.login = new Login(services.broker().security(), connection);
+        this.sender = new Sender(services, loop(), this::resume);
+        this.storeHost = storeHost(endpoint(), (InetSocketAddress) channel.localAddress());
+        this.readers = new QueueReaders(services, loop(), storeHost);
+        this.sweeping =
+                loop().scheduleWithFixedDelay(
+                                this::sweep, SWEEP_SECONDS, SWEEP_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Message ids have room for an address, not for a name. */
+    private static InetSocketAddress storeHost(
+            Broker.Endpoint advertised, InetSocketAddress local) {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(advertised.host());
+        return new InetSocketAddress(
+                literal == null ? local.getAddress() : literal, advertised.port());
+    }
+
+    /** Any thread. */
+    public EventLoop loop() {
+        return channel.eventLoop();
+    }
+
+    /** Any thread. */
+    public Connection connection() {
+        return connection;
+    }
+
+    /** Where this client is to reach the broker. */
+    public Broker.Endpoint endpoint() {
+        return Listening.endpoint(services.broker(), connection);
+    }
+
+    /** The same as message ids have it. Any thread. */
+    public InetSocketAddress storeHost() {
+        return storeHost;
+    }
+
+    /** The client's, as {@code host:port}. Any thread. */
+    public String address() {
+        return connection.remote().getAddress().getHostAddress()
+                + ":"
+                + connection.remote().getPort();
+    }
+
+    public Sender sender() {
+        return sender;
+    }
+
+    public QueueReaders readers() {
+        return readers;
+    }
+
+    /**
+     * Whether an answer with messages is worth making: the client stays, and takes what it gets.
+     */
+    public boolean takesMessages() {
+        return !ending && channel.isWritable();
+    }
+
+    public boolean ending() {
+        return ending;
+    }
+
+    /** Runs {@code end} when the connection closes or the plugin stops, unless it is taken back. */
+    public Registration whileOpen(Runnable end) {
+        waits.add(end);
+        return () -> waits.remove(end);
+    }
+
+    /**
+     * Counts a read of a log until the registration is closed, once: only so many go on at a time.
+     */
+    public Registration beginRead() {
+        reads++;
+        return () -> {
+            reads--;
+            resume();
+        };
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        try {
+            silentSweeps = 0;
+            services.traffic().receivedBytes().add(bytes.readableBytes());
+            read(bytes);
+        } finally {
+            bytes.release();
+        }
+    }
+
+    private void read(ByteBuf bytes) {
+        reading = true;
+        try {
+            assembler.read(bytes, channel.alloc(), this);
+        } finally {
+            reading = false;
+        }
+        paused = !accepts();
+        channel.config().setAutoRead(!paused);
+    }
+
+    private void resume() {
+        if (paused && !reading && accepts()) {
+            paused = false;
+            loop().execute(
+                            () -> {
+                                if (!ending) {
+                                    read(Unpooled.EMPTY_BUFFER);
+                                }
+                            });
+        }
+    }
+
+    @Override
+    public boolean accepts() {
+        return !ending
+                && !verifying
+                && !sender.blocked()
+                && openRequests < MAX_OPEN_REQUESTS
+                && reads < MAX_READS
+                && channel.isWritable();
+    }
+
+    @Override
+    public int length(ByteBuf in) {
+        if (in.readableBytes() < Integer.BYTES) {
+            return 0;
+        }
+        int length = in.getInt(in.readerIndex());
+        int most =
+                Math.max(
+                        MAX_FRAME_BYTES,
+                        services.settings().maxMessageBytes() + Frames.MAX_HEADER_BYTES);
+        if (length < Integer.BYTES || length > most) {
+            disconnect("a frame of " + length + " bytes; the limit is " + most);
+            return -1;
+        }
+        return Integer.BYTES + length;
+    }
+
+    @Override
+    public void frame(ByteBuf in, int length) {
+        Command command;
+        try {
+            command = Frames.decode(in.readSlice(length).skipBytes(Integer.BYTES));
+        } catch (MalformedException malformed) {
+            disconnect(malformed.getMessage());
+            return;
+        }
+        if (command.response()) {
+            CompletableFuture<Command> call = calls.remove(command.opaque());
+            if (call != null) {
+                call.complete(command);
+            }
+            return;
+        }
+        binary = command.binary();
+        Caller known = login.known(command);
+        if (known == null) {
+            verify(command);
+        } else {
+            begin(new Request(this, command, known, null));
+        }
+    }
+
+    private void verify(Command command) {
+        verifying = true;
+        login.verify(
+                command,
+                (caller, refusal) -> {
+                    verifying = false;
+                    if (ending) {
+                        return;
+                    }
+                    if (caller != null) {
+                        connection.identified(clients.idOf(this), caller.principal());
+                        connection.established();
+                    }
+                    begin(new Request(this, command, caller, refusal));
+                    resume();
+                });
+    }
+
+    private void begin(Request request) {
+        openRequests++;
+        try {
+            handler.handle(request);
+        } catch (RuntimeException failure) {
+            request.fail(failure);
+        }
+    }
+
+    void answered() {
+        openRequests--;
+        resume();
+        closeIfDone();
+    }
+
+    /** What one turn of the loop writes goes out together. */
+    void write(
+            boolean binaryHeader,
+            int code,
+            int opaque,
+            int flag,
+            @Nullable String remark,
+            ByteBuf body,
+            @Nullable Object... fields) {
+        ByteBuf head = channel.alloc().ioBuffer(384);
+        Frames.encode(head, binaryHeader, code, opaque, flag, remark, body.readableBytes(), fields);
+        services.traffic().sentBytes().add(head.readableBytes() + (long) body.readableBytes());
+        channel.write(head, channel.voidPromise());
+        if (body.isReadable()) {
+            channel.write(body, channel.voidPromise());
+        } else {
+            body.release();
+        }
+        if (!flushing) {
+            flushing = true;
+            loop().execute(flush);
+        }
+    }
+
+    private void flush() {
+        flushing = false;
+        channel.flush();
+    }
+
+    /**
+     * Sends the client a request that has no answer; not one with a body while it takes nothing.
+     * Any thread.
+     */
+    public void tell(int code, byte[] body, @Nullable Object... fields) {
+        execute(
+                () -> {
+                    if (body.length == 0 ? !ending : takesMessages()) {
+                        write(
+                                binary,
+                                code,
+                                nextOpaque++,
+                                Command.ONE_WAY,
+                                null,
+                                Unpooled.wrappedBuffer(body),
+                                fields);
+                    }
+                });
+    }
+
+    /**
+     * Sends the client a request. Any thread.
+     *
+     * @return its response; fails with a {@link Rejection} if none comes within ten seconds
+     */
+    public CompletionStage<Command> call(int code, byte[] body, @Nullable Object... fields) {
+        var call = new CompletableFuture<Command>();
+        Runnable giveUp =
+                () ->
+                        call.completeExceptionally(
+                                new Rejection(
+                                        ResponseCode.CONSUME_MSG_TIMEOUT,
+                                        "the client at " + address() + " does not answer"));
+        boolean running =
+                execute(
+                        () -> {
+                            if (!takesMessages()) {
+                                giveUp.run();
+                                return;
+                            }
+                            int opaque = nextOpaque++;
+                            Future<?> timeout =
+                                    loop().schedule(giveUp, SWEEP_SECONDS, TimeUnit.SECONDS);
+                            Registration waiting = whileOpen(giveUp);
+                            calls.put(opaque, call);
+                            call.whenComplete(
+                                    (_, _) -> {
+                                        calls.remove(opaque);
+                                        timeout.cancel(false);
+                                        waiting.close();
+                                    });
+                            write(
+                                    binary,
+                                    code,
+                                    opaque,
+                                    0,
+                                    null,
+                                    Unpooled.wrappedBuffer(body),
+                                    fields);
+                        });
+        if (!running) {
+            giveUp.run();
+        }
+        return call;
+    }
+
+    private boolean execute(Runnable task) {
+        try {
+            loop().execute(task);
+            return true;
+        } catch (RejectedExecutionException stopped) {
+            return false;
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        resume();
+    }
+
+    private void sweep() {
+        readers.closeIdle();
+        if (++silentSweeps > MAX_SILENT_SWEEPS) {
+            disconnect("silent for two minutes");
+        }
+    }
+
+    /** Closes the connection if it acts for one of them. Any thread. */
+    public void revoke(Set<Principal> principals) {
+        execute(
+                () -> {
+                    if (login.actsForOneOf(principals)) {
+                        disconnect("its user was removed, or has another secret");
+                    }
+                });
+    }
+
+    /** Reads no more, and closes when what was read is answered. Any thread. */
+    public void drain() {
+        execute(
+                () -> {
+                    endWaits();
+                    closeIfDone();
+                });
+    }
+
+    private void endWaits() {
+        ending = true;
+        List.copyOf(waits).forEach(Runnable::run);
+    }
+
+    private void closeIfDone() {
+        if (ending && openRequests == 0) {
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> channel.close());
+        }
+    }
+
+    @Override
+    public Activity activity() {
+        return clients.activityOf(this);
+    }
+
+    @Override
+    public void disconnect(String reason) {
+        LOG.debug("Closing the RocketMQ connection of {}: {}", address(), reason);
+        ending = true;
+        channel.close();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (!(cause instanceof IOException) && !(cause.getCause() instanceof IOException)) {
+            LOG.error("The RocketMQ connection of {} failed", address(), cause);
+        }
+        disconnect(cause.toString());
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        endWaits();
+        sweeping.cancel(false);
+        clients.left(this);
+        readers.close();
+        assembler.release();
+    }
+}

@@ -1,0 +1,187 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.protocol.rocketmq.codec.Command;
+import io.mortise.protocol.rocketmq.codec.Fields;
+import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.JsonReader;
+import io.mortise.protocol.rocketmq.codec.MalformedException;
+import io.mortise.protocol.rocketmq.codec.ResponseCode;
+import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.protocol.rocketmq.core.Refusals;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** A request that is to be answered once; later answers are dropped. On its connection's loop. */
+public final class Request {
+    private static final int MAX_REMARK_CHARACTERS = 1000;
+
+    private final RemotingConnection connection;
+    private final @Nullable Caller caller;
+    private final @Nullable Refusal notLetIn;
+    private final int opaque;
+    private final boolean binary;
+    private final boolean oneWay;
+    private @Nullable Command command;
+    private boolean answered;
+
+    Request(
+            RemotingConnection connection,
+            Command command,
+            @Nullable Caller caller,
+            @Nullable Refusal notLetIn) {
+        this.connection = connection;
+        this.command = command;
+        this.caller = caller;
+        this.notLetIn = notLetIn;
+        this.opaque = command.opaque();
+        this.binary = command.binary();
+        this.oneWay = command.oneWay();
+    }
+
+    public RemotingConnection connection() {
+        return connection;
+    }
+
+    public Command command() {
+        return Objects.requireNonNull(command, "the request's bytes were let go");
+    }
+
+    /** Lets go of its fields and body, for a request that waits and needs them no more. */
+    public void forgetCommand() {
+        command = null;
+    }
+
+    public Fields fields() {
+        return command().fields();
+    }
+
+    /** The body as a JSON object. */
+    public Fields json() {
+        return JsonReader.object(command().body());
+    }
+
+    public boolean oneWay() {
+        return oneWay;
+    }
+
+    public boolean authenticated() {
+        return caller != null;
+    }
+
+    /**
+     * @throws RefusedException the client was not let in
+     */
+    public Caller caller() {
+        if (caller == null) {
+            throw Objects.requireNonNull(notLetIn).asException();
+        }
+        return caller;
+    }
+
+    /** Answers with success; {@code fields} are name, value, name, value. */
+    public void reply(@Nullable Object... fields) {
+        answer(ResponseCode.SUCCESS, null, Unpooled.EMPTY_BUFFER, fields);
+    }
+
+    /** Answers with success and a body that {@link Json} writes. */
+    public void replyJson(Object body) {
+        replyBytes(Json.text(body).getBytes(UTF_8));
+    }
+
+    public void replyBytes(byte[] body) {
+        answer(ResponseCode.SUCCESS, null, Unpooled.wrappedBuffer(body));
+    }
+
+    /**
+     * @param body taken
+     */
+    public void answer(
+            int code, @Nullable String remark, ByteBuf body, @Nullable Object... fields) {
+        if (answered || oneWay) {
+            body.release();
+        } else {
+            connection.write(binary, code, opaque, Command.RESPONSE, remark, body, fields);
+        }
+        if (!answered) {
+            answered = true;
+            connection.answered();
+        }
+    }
+
+    /**
+     * Answers with the code for a refusal, a {@link Rejection} or malformed input; all else is a
+     * bug.
+     */
+    public void fail(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        switch (cause) {
+            case Rejection rejection -> reject(rejection.code(), rejection.getMessage());
+            case MalformedException malformed ->
+                    reject(ResponseCode.INVALID_PARAMETER, malformed.getMessage());
+            case null, default -> refuse(Refusals.of(failure));
+        }
+    }
+
+    public void refuse(Refusal refusal) {
+        reject(code(refusal.reason()), refusal.message());
+    }
+
+    private void reject(int code, String remark) {
+        answer(
+                code,
+                remark.substring(0, Math.min(remark.length(), MAX_REMARK_CHARACTERS)),
+                Unpooled.EMPTY_BUFFER);
+    }
+
+    private static int code(Reason reason) {
+        return switch (reason) {
+            case UNKNOWN_TOPIC -> ResponseCode.TOPIC_NOT_EXIST;
+            case UNKNOWN_RESOURCE -> ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST;
+            case NOT_AUTHORIZED, NOT_AUTHENTICATED, BAD_CREDENTIALS -> ResponseCode.NO_PERMISSION;
+            case CORRUPT, TOO_LARGE -> ResponseCode.MESSAGE_ILLEGAL;
+            case INVALID_TRANSACTION -> ResponseCode.ILLEGAL_OPERATION;
+            case BUSY -> ResponseCode.SYSTEM_BUSY;
+            default ->
+                    switch (reason.remedy()) {
+                        case FIX_REQUEST -> ResponseCode.INVALID_PARAMETER;
+                        case RETRY_LATER, GO_ELSEWHERE -> ResponseCode.SERVICE_NOT_AVAILABLE;
+                        case CALL_OPERATOR -> ResponseCode.SYSTEM_ERROR;
+                    };
+        };
+    }
+
+    /** Runs a step of the request; what it throws becomes the answer. */
+    public void attempt(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException failure) {
+            fail(failure);
+        }
+    }
+
+    /** Goes on, on the loop, when {@code stage} completes; its failure becomes the answer. */
+    public <T> void after(CompletionStage<T> stage, Consumer<T> step) {
+        stage.whenCompleteAsync(
+                (value, failure) -> {
+                    if (failure == null) {
+                        attempt(() -> step.accept(value));
+                    } else {
+                        fail(failure);
+                    }
+                },
+                connection.loop());
+    }
+}

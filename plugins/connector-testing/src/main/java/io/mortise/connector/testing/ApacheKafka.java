@@ -14,10 +14,15 @@ public final class ApacheKafka implements AutoCloseable {
     private final int port = ServerProcess.freePort();
 
     public ApacheKafka() throws IOException, InterruptedException {
+        script("start", libraries().toString(), folder.toString(), Integer.toString(port));
+    }
+
+    /** The folder with the jars of Kafka's broker and tools, which are fetched if need be. */
+    public static Path libraries() throws IOException, InterruptedException {
         Path libraries =
                 Path.of(System.getProperty("user.home"), ".cache/mortise-test-servers/kafka");
         script("fetch", libraries.toString());
-        script("start", libraries.toString(), folder.toString(), Integer.toString(port));
+        return libraries;
     }
 
     private static void script(String... arguments) throws IOException, InterruptedException {

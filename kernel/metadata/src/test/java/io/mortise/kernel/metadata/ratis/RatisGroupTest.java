@@ -26,6 +26,7 @@ import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.MetadataQuorum;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.testing.VolatileFileLayer;
@@ -190,11 +191,16 @@ final class RatisGroupTest {
             await(create(nodes[i], "by-" + i));
         }
         int leader = leader();
+        MetadataQuorum quorum = nodes[leader].metadata.quorum(leader);
+        assertThat(quorum.leader()).isEqualTo(leader);
+        assertThat(quorum.voters()).extracting(MetadataQuorum.Voter::id).containsExactly(0, 1, 2);
+        assertThat(quorum.voters().get(leader).committed()).isGreaterThanOrEqualTo(3);
         nodes[leader].metadata.snapshot();
         assertThat(snapshots(leader)).isNotEmpty();
         stop(leader);
         Node survivor = nodes[(leader + 1) % 3];
         await(create(survivor, "after"));
+        poll(() -> survivor.metadata.quorum((leader + 1) % 3).term() > quorum.term());
         for (Node node : nodes) {
             if (node != null) {
                 poll(() -> node.knows("after"));

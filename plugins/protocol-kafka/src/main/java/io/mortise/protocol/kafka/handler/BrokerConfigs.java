@@ -154,6 +154,9 @@ final class BrokerConfigs {
                 return refusal + "set " + setting + " under " + PLUGIN + " in mortise.yaml";
             }
         }
+        if (name.endsWith(".replication.factor")) {
+            return refusal + "a partition has one replica";
+        }
         return name.contains(".throttled.") || name.startsWith("replica.")
                 ? refusal + "a partition has one replica, so there is no replication to throttle"
                 : refusal + "its settings are in mortise.yaml";

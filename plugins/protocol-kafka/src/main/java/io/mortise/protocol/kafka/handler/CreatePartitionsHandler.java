@@ -35,7 +35,7 @@ public final class CreatePartitionsHandler implements RequestHandler<CreateParti
             Topic topic = services.find(request.connection(), asked.name());
             Errors error = error(request, asked, topic);
             if (error != Errors.NONE || topic == null) {
-                result.setErrorCode(error.code()).setErrorMessage(error.message());
+                result.setErrorCode(error.code()).setErrorMessage(message(error, topic));
             } else if (!request.message().validateOnly()) {
                 completions.add(
                         services.topics().addPartitions(topic.id(), asked.count()),
@@ -57,6 +57,22 @@ public final class CreatePartitionsHandler implements RequestHandler<CreateParti
             return Errors.INVALID_PARTITIONS;
         }
         return assignedHere(asked, topic) ? Errors.NONE : Errors.INVALID_REPLICA_ASSIGNMENT;
+    }
+
+    private String message(Errors error, @Nullable Topic topic) {
+        if (error == Errors.INVALID_PARTITIONS && topic != null) {
+            return "topic '"
+                    + topic.name()
+                    + "' "
+                    + (topic.internal()
+                            ? "is the broker's own"
+                            : "has "
+                                    + topic.partitionCount()
+                                    + " partitions, and their number can only grow");
+        }
+        return error == Errors.INVALID_REPLICA_ASSIGNMENT
+                ? "each new partition needs the assignment [" + services.broker().self().id() + "]"
+                : error.message();
     }
 
     private boolean assignedHere(CreatePartitionsTopic asked, Topic topic) {

@@ -14,6 +14,7 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignableTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -36,43 +37,44 @@ public final class AlterReassignmentsHandler
                 new AlterPartitionReassignmentsResponseData()
                         .setAllowReplicationFactorChange(
                                 request.message().allowReplicationFactorChange());
-        if (!Access.cluster(request.connection().identity(), Operation.ALTER)) {
-            Errors denied = Errors.CLUSTER_AUTHORIZATION_FAILED;
-            request.respond(response.setErrorCode(denied.code()).setErrorMessage(denied.message()));
-            return;
-        }
+        boolean allowed = Access.cluster(request.connection().identity(), Operation.ALTER);
+        Errors overall = allowed ? Errors.NONE : Errors.CLUSTER_AUTHORIZATION_FAILED;
         for (ReassignableTopic asked : request.message().topics()) {
             Topic topic = services.find(request.connection(), asked.name());
             var results = new ReassignableTopicResponse().setName(asked.name());
             response.responses().add(results);
             for (ReassignablePartition partition : asked.partitions()) {
-                results.partitions().add(reassign(topic, partition));
+                // Java's client counts the partitions, also those of a refusal of the whole.
+                ApiError outcome = allowed ? reassign(topic, partition) : new ApiError(overall);
+                results.partitions()
+                        .add(
+                                new ReassignablePartitionResponse()
+                                        .setPartitionIndex(partition.partitionIndex())
+                                        .setErrorCode(outcome.error().code())
+                                        .setErrorMessage(outcome.message()));
             }
         }
-        request.respond(response.setErrorMessage(null));
+        request.respond(response.setErrorCode(overall.code()).setErrorMessage(overall.message()));
     }
 
-    private ReassignablePartitionResponse reassign(
-            @Nullable Topic topic, ReassignablePartition asked) {
-        var result = new ReassignablePartitionResponse().setPartitionIndex(asked.partitionIndex());
+    private ApiError reassign(@Nullable Topic topic, ReassignablePartition asked) {
+        int index = asked.partitionIndex();
         List<Integer> self = List.of(services.broker().self().id());
-        Errors unknown = Errors.UNKNOWN_TOPIC_OR_PARTITION;
-        if (topic == null || PartitionLookup.of(topic, asked.partitionIndex()).error() == unknown) {
-            return result.setErrorCode(unknown.code()).setErrorMessage(unknown.message());
+        if (topic == null || index < 0 || index >= topic.partitionCount()) {
+            return new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         } else if (asked.replicas() == null) { // cancels
-            Errors none = Errors.NO_REASSIGNMENT_IN_PROGRESS;
-            return result.setErrorCode(none.code()).setErrorMessage(none.message());
-        } else if (!topic.ledHere(asked.partitionIndex())) {
-            return result.setErrorCode(Errors.INVALID_REPLICA_ASSIGNMENT.code())
-                    .setErrorMessage(
-                            "another node keeps the partition, and partitions do not move");
+            return new ApiError(Errors.NO_REASSIGNMENT_IN_PROGRESS);
+        } else if (!topic.ledHere(index)) {
+            return new ApiError(
+                    Errors.INVALID_REPLICA_ASSIGNMENT,
+                    "another node keeps the partition, and partitions do not move");
         } else if (!asked.replicas().equals(self)) {
-            return result.setErrorCode(Errors.INVALID_REPLICA_ASSIGNMENT.code())
-                    .setErrorMessage(
-                            "a partition has one replica here: only the assignment "
-                                    + self
-                                    + " is possible");
+            return new ApiError(
+                    Errors.INVALID_REPLICA_ASSIGNMENT,
+                    "a partition has one replica here: only the assignment "
+                            + self
+                            + " is possible");
         }
-        return result.setErrorMessage(null);
+        return ApiError.NONE;
     }
 }

@@ -5,13 +5,11 @@ package io.mortise.tests.kafka;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -47,8 +45,6 @@ import java.util.stream.Stream;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UnsupportedCallsTest {
-    private static final TopicPartition T0 = new TopicPartition("t", 0);
-    private static final String ID = "some";
 
     private KafkaBroker broker;
     private Admin admin;
@@ -69,7 +65,6 @@ class UnsupportedCallsTest {
     @TestFactory
     Stream<DynamicTest> eachSaysSo() {
         Map<String, Function<Admin, KafkaFuture<?>>> calls = new TreeMap<>();
-        calls.putAll(groups());
         calls.putAll(security());
         calls.putAll(cluster());
         return calls.entrySet().stream()
@@ -79,16 +74,6 @@ class UnsupportedCallsTest {
     private void refused(Function<Admin, KafkaFuture<?>> call) {
         assertThatThrownBy(() -> call.apply(admin).get(10, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(UnsupportedVersionException.class);
-    }
-
-    private static Map<String, Function<Admin, KafkaFuture<?>>> groups() {
-        var all = Map.of(ID, new ListShareGroupOffsetsSpec());
-        return Map.of(
-                "alterShareGroupOffsets", it -> it.alterShareGroupOffsets(ID, Map.of(T0, 0L)).all(),
-                "deleteShareGroupOffsets", it -> it.deleteShareGroupOffsets(ID, Set.of("t")).all(),
-                "describeShareGroups", it -> it.describeShareGroups(List.of(ID)).all(),
-                "describeStreamsGroups", it -> it.describeStreamsGroups(List.of(ID)).all(),
-                "listShareGroupOffsets", it -> it.listShareGroupOffsets(all).all());
     }
 
     private static Map<String, Function<Admin, KafkaFuture<?>>> security() {

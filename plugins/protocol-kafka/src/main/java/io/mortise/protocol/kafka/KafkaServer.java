@@ -55,6 +55,22 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                     "group.consumer.min.session.timeout.ms",
                     "group.consumer.heartbeat.interval.ms",
                     "group.consumer.min.heartbeat.interval.ms",
+                    "group.share.record.lock.duration.ms",
+                    "group.share.min.record.lock.duration.ms",
+                    "group.share.max.record.lock.duration.ms",
+                    "group.share.delivery.count.limit",
+                    "group.share.partition.max.record.locks",
+                    "group.share.max.share.sessions",
+                    "group.share.max.size",
+                    "group.share.session.timeout.ms",
+                    "group.share.min.session.timeout.ms",
+                    "group.share.heartbeat.interval.ms",
+                    "group.share.min.heartbeat.interval.ms",
+                    "group.streams.session.timeout.ms",
+                    "group.streams.min.session.timeout.ms",
+                    "group.streams.heartbeat.interval.ms",
+                    "group.streams.min.heartbeat.interval.ms",
+                    "group.streams.initial.rebalance.delay.ms",
                     "offsets.retention.minutes");
 
     private final ProtocolContext context;

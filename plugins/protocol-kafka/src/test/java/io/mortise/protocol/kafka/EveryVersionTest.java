@@ -12,6 +12,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -19,11 +20,14 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -42,6 +46,12 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -117,6 +127,15 @@ class EveryVersionTest {
                     ApiKeys.DESCRIBE_CLUSTER,
                     ApiKeys.CONSUMER_GROUP_HEARTBEAT,
                     ApiKeys.CONSUMER_GROUP_DESCRIBE,
+                    ApiKeys.SHARE_GROUP_HEARTBEAT,
+                    ApiKeys.SHARE_GROUP_DESCRIBE,
+                    ApiKeys.SHARE_FETCH,
+                    ApiKeys.SHARE_ACKNOWLEDGE,
+                    ApiKeys.STREAMS_GROUP_HEARTBEAT,
+                    ApiKeys.STREAMS_GROUP_DESCRIBE,
+                    ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+                    ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                    ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
                     ApiKeys.DESCRIBE_TOPIC_PARTITIONS);
 
     private FakeBroker broker;
@@ -238,6 +257,31 @@ class EveryVersionTest {
                             .setTopicPartitions(List.of());
             case CONSUMER_GROUP_DESCRIBE ->
                     new ConsumerGroupDescribeRequestData().setGroupIds(List.of("n"));
+            case SHARE_GROUP_HEARTBEAT ->
+                    new ShareGroupHeartbeatRequestData()
+                            .setGroupId("share")
+                            .setMemberId("m")
+                            .setSubscribedTopicNames(List.of("none"));
+            case SHARE_GROUP_DESCRIBE ->
+                    new ShareGroupDescribeRequestData().setGroupIds(List.of("share", "none"));
+            case SHARE_FETCH -> new ShareFetchRequestData().setGroupId("share").setMemberId("m");
+            case SHARE_ACKNOWLEDGE ->
+                    new ShareAcknowledgeRequestData().setGroupId("share").setMemberId("m");
+            case DESCRIBE_SHARE_GROUP_OFFSETS ->
+                    new DescribeShareGroupOffsetsRequestData()
+                            .setGroups(
+                                    List.of(
+                                            new DescribeShareGroupOffsetsRequestGroup()
+                                                    .setGroupId("share")
+                                                    .setTopics(null)));
+            case ALTER_SHARE_GROUP_OFFSETS ->
+                    new AlterShareGroupOffsetsRequestData().setGroupId("share");
+            case DELETE_SHARE_GROUP_OFFSETS ->
+                    new DeleteShareGroupOffsetsRequestData().setGroupId("share");
+            case STREAMS_GROUP_HEARTBEAT ->
+                    new StreamsGroupHeartbeatRequestData().setGroupId("streams").setMemberId("m");
+            case STREAMS_GROUP_DESCRIBE ->
+                    new StreamsGroupDescribeRequestData().setGroupIds(List.of("none"));
             case DESCRIBE_TOPIC_PARTITIONS ->
                     new DescribeTopicPartitionsRequestData()
                             .setTopics(

@@ -31,8 +31,6 @@ import org.junit.jupiter.api.Timeout;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** What no well-behaved client does. */
@@ -75,14 +73,6 @@ class WireTest {
             assertThat(answer.supportedFeatures().find("group.version") != null)
                     .isEqualTo(version >= 4);
         }
-    }
-
-    @Test
-    void nothingOfShareGroupsIsAdvertised() throws Exception {
-        var answer = client.call(apiVersions(), (short) 4, new ApiVersionsResponseData());
-        Set<Short> keys = new TreeSet<>();
-        answer.apiKeys().forEach(api -> keys.add(api.apiKey()));
-        assertThat(keys).doesNotContain(ApiKeys.SHARE_FETCH.id, ApiKeys.STREAMS_GROUP_HEARTBEAT.id);
     }
 
     @Test

@@ -12,6 +12,9 @@ import io.mortise.spi.protocol.ConsumerGroupChanges;
 import io.mortise.spi.protocol.ConsumerGroups.Position;
 
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -43,6 +46,42 @@ public final class GroupChanges {
         if (groups == null) {
             return CompletableFuture.failedFuture(GroupListing.unknown(name));
         }
+        return groups.share()
+                .describe(GroupListing.client(ApiKeys.SHARE_GROUP_DESCRIBE), List.of(name))
+                .thenCompose(
+                        found ->
+                                found.get(0).errorCode() == Errors.NONE.code()
+                                        ? reset(groups.share(), name, positions)
+                                        : commit(groups, tenant, name, positions));
+    }
+
+    private static CompletionStage<Void> reset(
+            ShareGroups groups, String name, List<Position> positions) {
+        var request = new AlterShareGroupOffsetsRequestData().setGroupId(name);
+        for (Position position : positions) {
+            var topic = request.topics().find(position.topic());
+            if (topic == null) {
+                topic = new AlterShareGroupOffsetsRequestTopic().setTopicName(position.topic());
+                request.topics().add(topic);
+            }
+            topic.partitions()
+                    .add(
+                            new AlterShareGroupOffsetsRequestPartition()
+                                    .setPartitionIndex(position.partition())
+                                    .setStartOffset(position.offset()));
+        }
+        return groups.alterOffsets(GroupListing.client(ApiKeys.ALTER_SHARE_GROUP_OFFSETS), request)
+                .thenAccept(
+                        answer -> {
+                            check(name, answer.errorCode());
+                            answer.responses().stream()
+                                    .flatMap(it -> it.partitions().stream())
+                                    .forEach(it -> check(name, it.errorCode()));
+                        });
+    }
+
+    private CompletionStage<Void> commit(
+            Groups groups, TenantId tenant, String name, List<Position> positions) {
         Map<String, OffsetCommitRequestTopic> byTopic = new LinkedHashMap<>();
         for (Position position : positions) {
             Topic topic = topics.find(tenant, position.topic());

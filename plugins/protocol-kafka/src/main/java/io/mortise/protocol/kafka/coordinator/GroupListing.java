@@ -10,9 +10,12 @@ import io.mortise.spi.protocol.ConsumerGroups;
 
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -57,15 +60,63 @@ public final class GroupListing implements ConsumerGroups {
         var modern =
                 groups.consumerGroupDescribe(
                         client(ApiKeys.CONSUMER_GROUP_DESCRIBE), List.of(name));
-        return offsets.thenCombine(
-                classic.thenCombine(modern, (one, other) -> described(one.get(0), other.get(0))),
-                (positions, described) -> {
-                    if (described == null) {
-                        throw unknown(name);
-                    }
-                    return new Group(
-                            name, described.state(), described.members(), positions(positions));
-                });
+        var streams =
+                groups.streams().describe(client(ApiKeys.STREAMS_GROUP_DESCRIBE), List.of(name));
+        return classic.thenCombine(modern, (one, other) -> described(one.get(0), other.get(0)))
+                .thenCombine(
+                        streams, (known, other) -> known == null ? described(other.get(0)) : known)
+                .thenCompose(
+                        described ->
+                                described == null
+                                        ? shareGroup(groups.share(), name)
+                                        : offsets.thenApply(
+                                                it ->
+                                                        new Group(
+                                                                name,
+                                                                described.state(),
+                                                                described.members(),
+                                                                positions(it))));
+    }
+
+    /** Its positions are the start offsets. */
+    private static CompletableFuture<Group> shareGroup(ShareGroups groups, String name) {
+        var all = new DescribeShareGroupOffsetsRequestGroup().setGroupId(name).setTopics(null);
+        return groups.describe(client(ApiKeys.SHARE_GROUP_DESCRIBE), List.of(name))
+                .thenCompose(
+                        described -> {
+                            var group = described.get(0);
+                            if (group.errorCode() != Errors.NONE.code()) {
+                                throw unknown(name);
+                            }
+                            var members =
+                                    group.members().stream()
+                                            .map(it -> member(it.clientId(), it.clientHost()))
+                                            .toList();
+                            return groups.offsets(client(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS), all)
+                                    .thenApply(
+                                            it ->
+                                                    new Group(
+                                                            name,
+                                                            group.groupState(),
+                                                            members,
+                                                            startOffsets(it)));
+                        });
+    }
+
+    private static List<Position> startOffsets(DescribeShareGroupOffsetsResponseGroup found) {
+        List<Position> positions = new ArrayList<>();
+        for (var topic : found.topics()) {
+            topic.partitions().stream()
+                    .filter(it -> it.errorCode() == Errors.NONE.code() && it.startOffset() >= 0)
+                    .forEach(
+                            it ->
+                                    positions.add(
+                                            new Position(
+                                                    topic.topicName(),
+                                                    it.partitionIndex(),
+                                                    it.startOffset())));
+        }
+        return positions;
     }
 
     static RefusedException unknown(String name) {
@@ -92,6 +143,17 @@ public final class GroupListing implements ConsumerGroups {
                 ? new Described(
                         classic.groupState(),
                         classic.members().stream()
+                                .map(it -> member(it.clientId(), it.clientHost()))
+                                .toList())
+                : null;
+    }
+
+    private static @Nullable Described described(
+            StreamsGroupDescribeResponseData.DescribedGroup streams) {
+        return streams.errorCode() == Errors.NONE.code()
+                ? new Described(
+                        streams.groupState(),
+                        streams.members().stream()
                                 .map(it -> member(it.clientId(), it.clientHost()))
                                 .toList())
                 : null;

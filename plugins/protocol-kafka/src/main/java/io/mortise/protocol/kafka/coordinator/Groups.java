@@ -5,6 +5,7 @@ package io.mortise.protocol.kafka.coordinator;
 
 import com.yammer.metrics.core.MetricsRegistry;
 
+import io.mortise.protocol.kafka.share.ShareQueues;
 import io.mortise.spi.broker.Partition.TransactionEnd;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
@@ -48,7 +49,6 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
-import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
 
@@ -65,6 +65,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Groups implements Elected, AutoCloseable {
     private final GroupCoordinatorService service;
+    private final ShareGroups share;
+    private final StreamsGroups streams;
     private final LogPartitionWriter writer;
     private final CoordinatorMetadata metadata;
     private final SystemTimerReaper timer;
@@ -76,10 +78,19 @@ public final class Groups implements Elected, AutoCloseable {
      *
      * @param log borrowed until {@link #close}
      */
-    public Groups(CoordinatorLog log, GroupSettings settings, Scheduler scheduler, Clock clock) {
+    public Groups(
+            CoordinatorLog log,
+            GroupSettings settings,
+            ShareQueues queues,
+            Scheduler scheduler,
+            Clock clock) {
         AbstractConfig config = config(settings);
         GroupCoordinatorConfig groupConfig = new GroupCoordinatorConfig(config);
         ShareGroupConfig shareConfig = new ShareGroupConfig(config);
+        var groupConfigs =
+                new GroupConfigManager(
+                        groupConfig.extractGroupConfigMap(shareConfig), groupConfig, shareConfig);
+        var shareState = new QueuePersister(queues, new ShareConfigs(groupConfigs, shareConfig));
         Time time = new ClockTime(clock);
         writer = new LogPartitionWriter(log);
         timer = new SystemTimerReaper("kafka-group-timer", new SystemTimer("kafka-group-timer"));
@@ -93,18 +104,16 @@ public final class Groups implements Elected, AutoCloseable {
                         .withTimer(timer)
                         .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(metrics))
                         .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(yammer, metrics))
-                        .withGroupConfigManager(
-                                new GroupConfigManager(
-                                        groupConfig.extractGroupConfigMap(shareConfig),
-                                        groupConfig,
-                                        shareConfig))
-                        .withPersister(new NoOpStatePersister())
+                        .withGroupConfigManager(groupConfigs)
+                        .withPersister(shareState)
                         .withAuthorizerPlugin(
                                 Optional.of(
                                         Plugin.wrapInstance(
                                                 new TopicRights(), metrics, "authorizer")))
-                        .withPartitionMetadataClient(new NoPartitionMetadata())
+                        .withPartitionMetadataClient(shareState)
                         .build();
+        share = new ShareGroups(service, shareState);
+        streams = new StreamsGroups(service);
         metadata = new CoordinatorMetadata(service, settings.nodeId());
         service.startup(log::partitions);
         metadata.publish();
@@ -152,6 +161,16 @@ public final class Groups implements Elected, AutoCloseable {
     /** The partition that holds a group. */
     public int partitionFor(String groupId) {
         return service.partitionFor(groupId);
+    }
+
+    /** The share groups among them. */
+    public ShareGroups share() {
+        return share;
+    }
+
+    /** The streams groups among them. */
+    public StreamsGroups streams() {
+        return streams;
     }
 
     /** KIP-848. */

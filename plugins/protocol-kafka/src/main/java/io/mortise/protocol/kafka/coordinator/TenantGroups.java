@@ -4,6 +4,7 @@
 package io.mortise.protocol.kafka.coordinator;
 
 import io.mortise.protocol.kafka.mapping.TopicIds;
+import io.mortise.protocol.kafka.share.ShareQueues;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
@@ -30,7 +31,13 @@ final class TenantGroups implements AutoCloseable {
     TenantGroups(ProtocolContext context, Topic offsets, GroupSettings settings) {
         this.tenant = offsets.tenant();
         CoordinatorLog log = new TopicCoordinatorLog(offsets);
-        this.groups = new Groups(log, settings, context.scheduler(), context.clock());
+        this.groups =
+                new Groups(
+                        log,
+                        settings,
+                        new ShareQueues(context, tenant),
+                        context.scheduler(),
+                        context.clock());
         this.configs = GroupConfigs.follow(context.definitions(), tenant, groups::configure);
         this.elections = new Elections(offsets, groups, context.scheduler());
         elections.check();

@@ -5,12 +5,16 @@ package io.mortise.protocol.kafka.handler;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
@@ -71,6 +75,10 @@ record AdminOutcome(String resource, Errors error, Map<String, String> details) 
                                                     Map.of()))
                             .toList();
             case OffsetDeleteResponseData it -> forgotten((OffsetDeleteRequestData) asked, it);
+            case AlterShareGroupOffsetsResponseData it ->
+                    List.of(reset((AlterShareGroupOffsetsRequestData) asked, it));
+            case DeleteShareGroupOffsetsResponseData it ->
+                    List.of(unshared((DeleteShareGroupOffsetsRequestData) asked, it));
             default -> throw new IllegalArgumentException("no change: " + answer.getClass());
         };
     }
@@ -188,5 +196,35 @@ record AdminOutcome(String resource, Errors error, Map<String, String> details) 
                                             (a, b) -> a + "," + b));
         }
         return List.of(new AdminOutcome(GROUP + asked.groupId(), answer.errorCode(), partitions));
+    }
+
+    private static AdminOutcome reset(
+            AlterShareGroupOffsetsRequestData asked, AlterShareGroupOffsetsResponseData answer) {
+        Map<String, String> starts = new HashMap<>();
+        for (var topic : asked.topics()) {
+            topic.partitions()
+                    .forEach(
+                            it ->
+                                    starts.put(
+                                            topic.topicName() + "-" + it.partitionIndex(),
+                                            "" + it.startOffset()));
+        }
+        Map<String, String> done = new HashMap<>();
+        for (var topic : answer.responses()) {
+            topic.partitions().stream()
+                    .filter(it -> it.errorCode() == 0)
+                    .map(it -> topic.topicName() + "-" + it.partitionIndex())
+                    .forEach(it -> done.put(it, starts.getOrDefault(it, "")));
+        }
+        return new AdminOutcome(GROUP + asked.groupId(), answer.errorCode(), done);
+    }
+
+    private static AdminOutcome unshared(
+            DeleteShareGroupOffsetsRequestData asked, DeleteShareGroupOffsetsResponseData answer) {
+        Map<String, String> topics = new HashMap<>();
+        answer.responses().stream()
+                .filter(it -> it.errorCode() == 0)
+                .forEach(it -> topics.put(it.topicName(), "all partitions"));
+        return new AdminOutcome(GROUP + asked.groupId(), answer.errorCode(), topics);
     }
 }

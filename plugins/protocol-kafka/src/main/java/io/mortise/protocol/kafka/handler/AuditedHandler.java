@@ -27,11 +27,13 @@ record AuditedHandler<Q extends ApiMessage>(Audit audit, RequestHandler<Q> handl
     @Override
     public void handle(Request<Q> request) {
         Identity who = request.connection().identity();
-        request.beforeAnswer(answer -> record(who, request.message(), answer));
+        request.beforeAnswer(answer -> record(audit, who, request.message(), answer));
         handler.handle(request);
     }
 
-    private CompletionStage<Void> record(Identity who, ApiMessage asked, ApiMessage answer) {
+    /** Completes once the outcome of a request is in the audit log. */
+    static CompletionStage<Void> record(
+            Audit audit, Identity who, ApiMessage asked, ApiMessage answer) {
         String action = ApiKeys.forId(asked.apiKey()).name;
         return CompletableFuture.allOf(
                 AdminOutcome.of(asked, answer).stream()

@@ -5,6 +5,7 @@ package io.mortise.protocol.kafka.handler;
 
 import io.mortise.protocol.kafka.mapping.TopicIds;
 import io.mortise.protocol.kafka.session.Identity;
+import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.protocol.kafka.session.RequestHandler;
 import io.mortise.spi.broker.Topic;
@@ -29,6 +30,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** Creates topics. Every topic has one replica, whatever it asks for. */
 public final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequestData> {
@@ -46,23 +49,31 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
 
     @Override
     public void handle(Request<CreateTopicsRequestData> request) {
+        create(request.connection(), request.message()).thenAccept(request::respond);
+    }
+
+    /** Creates what a client asks for, as far as it may; completes on whatever thread. */
+    CompletionStage<CreateTopicsResponseData> create(
+            KafkaConnection connection, CreateTopicsRequestData message) {
         CreateTopicsResponseData response = new CreateTopicsResponseData();
         Completions completions = new Completions();
-        Set<String> repeated = repeated(request.message());
-        for (CreatableTopic asked : request.message().topics()) {
+        Set<String> repeated = repeated(message);
+        for (CreatableTopic asked : message.topics()) {
             CreatableTopicResult result = new CreatableTopicResult().setName(asked.name());
             response.topics().add(result);
             Fault fault =
                     repeated.contains(asked.name())
                             ? new Fault(Errors.INVALID_REQUEST, "the topic is named twice")
-                            : fault(request.connection().identity(), asked);
+                            : fault(connection.identity(), asked);
             if (fault != null) {
                 fail(result, fault.error, fault.message);
             } else {
-                create(request, asked, result, completions);
+                create(connection, message.validateOnly(), asked, result, completions);
             }
         }
-        completions.then(() -> request.respond(response));
+        CompletableFuture<CreateTopicsResponseData> done = new CompletableFuture<>();
+        completions.then(() -> done.complete(response));
+        return done;
     }
 
     private static Set<String> repeated(CreateTopicsRequestData asked) {
@@ -131,7 +142,8 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
     }
 
     private void create(
-            Request<CreateTopicsRequestData> request,
+            KafkaConnection connection,
+            boolean validateOnly,
             CreatableTopic asked,
             CreatableTopicResult result,
             Completions completions) {
@@ -147,17 +159,13 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
                 asked.assignments().isEmpty() ? asked.numPartitions() : asked.assignments().size();
         TopicSpec spec =
                 new TopicSpec(
-                        Services.tenant(request.connection()),
-                        asked.name(),
-                        partitions,
-                        configs,
-                        false);
-        if (request.message().validateOnly()) {
+                        Services.tenant(connection), asked.name(), partitions, configs, false);
+        if (validateOnly) {
             completions.add(
                     services.topics().validate(spec),
                     (error, message) -> fail(result, error, message));
         } else {
-            Identity client = request.connection().identity();
+            Identity client = connection.identity();
             completions.add(
                     services.topics().create(spec),
                     topic -> {

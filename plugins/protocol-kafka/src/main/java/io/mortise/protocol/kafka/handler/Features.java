@@ -14,6 +14,12 @@ enum Features {
     /** Transactions that raise the epoch and enlist their partitions by writing (KIP-890). */
     TRANSACTION("transaction.version", 0, 2),
 
+    /** Share groups of KIP-932. */
+    SHARE("share.version", 0, 1),
+
+    /** Streams groups of KIP-1071. */
+    STREAMS("streams.version", 0, 1),
+
     /** Consumer groups of KIP-848. */
     GROUP("group.version", 0, 1);
 

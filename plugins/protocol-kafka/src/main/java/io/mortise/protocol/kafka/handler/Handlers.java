@@ -7,6 +7,7 @@ import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
 import io.mortise.protocol.kafka.coordinator.TransactionCoordinators;
 import io.mortise.protocol.kafka.session.Api;
 import io.mortise.protocol.kafka.session.ApiTable;
+import io.mortise.protocol.kafka.share.ShareSessions;
 import io.mortise.spi.protocol.Audit;
 
 /** Every API that is served. */
@@ -58,6 +59,7 @@ public final class Handlers {
         addCluster(apis, services, groups);
         addGroups(apis, services, groups, audit);
         addTransactions(apis, services, groups, calls, audit);
+        addShareAndStreamsGroups(apis, services, groups, audit);
         return apis;
     }
 
@@ -91,6 +93,31 @@ public final class Handlers {
                 .add(
                         Api.LIST_CONFIG_RESOURCES,
                         new ListConfigResourcesHandler(services, groups.configs()));
+    }
+
+    private static void addShareAndStreamsGroups(
+            ApiTable apis, Services services, GroupCoordinators groups, Audit audit) {
+        var sessions =
+                new ShareSessions(
+                        Math.toIntExact(
+                                services.settings()
+                                        .all()
+                                        .integer("group.share.max.share.sessions")));
+        apis.add(Api.SHARE_GROUP_HEARTBEAT, new ShareGroupHeartbeatHandler(groups))
+                .add(Api.SHARE_GROUP_DESCRIBE, new ShareGroupDescribeHandler(groups))
+                .add(Api.SHARE_FETCH, new ShareFetchHandler(services, groups, sessions))
+                .add(Api.SHARE_ACKNOWLEDGE, new ShareAcknowledgeHandler(services, groups, sessions))
+                .add(Api.DESCRIBE_SHARE_GROUP_OFFSETS, new DescribeShareGroupOffsetsHandler(groups))
+                .add(
+                        Api.ALTER_SHARE_GROUP_OFFSETS,
+                        new AuditedHandler<>(audit, new AlterShareGroupOffsetsHandler(groups)))
+                .add(
+                        Api.DELETE_SHARE_GROUP_OFFSETS,
+                        new AuditedHandler<>(audit, new DeleteShareGroupOffsetsHandler(groups)))
+                .add(
+                        Api.STREAMS_GROUP_HEARTBEAT,
+                        new StreamsGroupHeartbeatHandler(services, groups, audit))
+                .add(Api.STREAMS_GROUP_DESCRIBE, new StreamsGroupDescribeHandler(groups));
     }
 
     private static void addGroups(

@@ -7,6 +7,7 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -21,6 +23,7 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
@@ -45,6 +48,12 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
@@ -103,7 +112,16 @@ public enum Api {
     CONSUMER_GROUP_HEARTBEAT(68, 0, 1, 0),
     CONSUMER_GROUP_DESCRIBE(69, 0, 1, 0),
     LIST_CONFIG_RESOURCES(74, 0, 1, 0),
-    DESCRIBE_TOPIC_PARTITIONS(75, 0, 0, 0);
+    DESCRIBE_TOPIC_PARTITIONS(75, 0, 0, 0),
+    SHARE_GROUP_HEARTBEAT(76, 1, 1, 0),
+    SHARE_GROUP_DESCRIBE(77, 1, 1, 0),
+    SHARE_FETCH(78, 1, 2, 0),
+    SHARE_ACKNOWLEDGE(79, 1, 2, 0),
+    STREAMS_GROUP_HEARTBEAT(88, 0, 0, 0),
+    STREAMS_GROUP_DESCRIBE(89, 0, 0, 0),
+    DESCRIBE_SHARE_GROUP_OFFSETS(90, 0, 1, 0),
+    ALTER_SHARE_GROUP_OFFSETS(91, 0, 0, 0),
+    DELETE_SHARE_GROUP_OFFSETS(92, 0, 0, 0);
 
     private static final int NEVER = Integer.MAX_VALUE;
 
@@ -202,6 +220,15 @@ public enum Api {
             case CONSUMER_GROUP_DESCRIBE -> new ConsumerGroupDescribeRequestData();
             case LIST_CONFIG_RESOURCES -> new ListConfigResourcesRequestData();
             case DESCRIBE_TOPIC_PARTITIONS -> new DescribeTopicPartitionsRequestData();
+            case SHARE_GROUP_HEARTBEAT -> new ShareGroupHeartbeatRequestData();
+            case SHARE_GROUP_DESCRIBE -> new ShareGroupDescribeRequestData();
+            case SHARE_FETCH -> new ShareFetchRequestData();
+            case SHARE_ACKNOWLEDGE -> new ShareAcknowledgeRequestData();
+            case STREAMS_GROUP_HEARTBEAT -> new StreamsGroupHeartbeatRequestData();
+            case STREAMS_GROUP_DESCRIBE -> new StreamsGroupDescribeRequestData();
+            case DESCRIBE_SHARE_GROUP_OFFSETS -> new DescribeShareGroupOffsetsRequestData();
+            case ALTER_SHARE_GROUP_OFFSETS -> new AlterShareGroupOffsetsRequestData();
+            case DELETE_SHARE_GROUP_OFFSETS -> new DeleteShareGroupOffsetsRequestData();
         };
     }
 }

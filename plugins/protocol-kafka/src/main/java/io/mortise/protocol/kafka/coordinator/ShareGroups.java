@@ -1,0 +1,73 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.coordinator;
+
+import io.mortise.protocol.kafka.share.ShareQueues;
+import io.mortise.protocol.kafka.share.ShareSettings;
+
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.coordinator.group.GroupCoordinatorService;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The share groups (KIP-932) of one tenant. Threading and errors as for {@link Groups}. */
+public final class ShareGroups {
+    private final GroupCoordinatorService service;
+    private final QueuePersister state;
+
+    ShareGroups(GroupCoordinatorService service, QueuePersister state) {
+        this.service = service;
+        this.state = state;
+    }
+
+    /** Where their records are. */
+    public ShareQueues queues() {
+        return state.queues();
+    }
+
+    /** Of one group, as they are now. */
+    public ShareSettings settings(String groupId) {
+        return state.configs().settings(groupId);
+    }
+
+    /** Membership; a group begins in a partition before any member is assigned to it. */
+    public CompletableFuture<ShareGroupHeartbeatResponseData> heartbeat(
+            GroupClient client, ShareGroupHeartbeatRequestData request) {
+        return service.shareGroupHeartbeat(client, request);
+    }
+
+    /** Members and assignments. */
+    public CompletableFuture<List<ShareGroupDescribeResponseData.DescribedGroup>> describe(
+            GroupClient client, List<String> groupIds) {
+        return service.shareGroupDescribe(client, groupIds);
+    }
+
+    /** Start offsets and lag of the topics named, or of all where the list is null. */
+    public CompletableFuture<DescribeShareGroupOffsetsResponseGroup> offsets(
+            GroupClient client, DescribeShareGroupOffsetsRequestGroup request) {
+        return request.topics() == null
+                ? service.describeShareGroupAllOffsets(client, request)
+                : service.describeShareGroupOffsets(client, request);
+    }
+
+    /** Sets the start offsets of a group without members, which is made if need be. */
+    public CompletableFuture<AlterShareGroupOffsetsResponseData> alterOffsets(
+            GroupClient client, AlterShareGroupOffsetsRequestData request) {
+        return service.alterShareGroupOffsets(client, request.groupId(), request);
+    }
+
+    /** Has a group without members forget topics. */
+    public CompletableFuture<DeleteShareGroupOffsetsResponseData> deleteOffsets(
+            GroupClient client, DeleteShareGroupOffsetsRequestData request) {
+        return service.deleteShareGroupOffsets(client, request);
+    }
+}

@@ -1,0 +1,43 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.coordinator;
+
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.coordinator.group.GroupCoordinatorService;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The streams groups (KIP-1071) of one tenant. Threading and errors as for {@link Groups}. */
+public final class StreamsGroups {
+    private final GroupCoordinatorService service;
+
+    StreamsGroups(GroupCoordinatorService service) {
+        this.service = service;
+    }
+
+    /**
+     * The answer to a heartbeat.
+     *
+     * @param missingTopics internal topics of the topology that the broker is to create
+     */
+    public record Heartbeat(
+            StreamsGroupHeartbeatResponseData response, Collection<CreatableTopic> missingTopics) {}
+
+    /** Membership and the assignment of tasks. */
+    public CompletableFuture<Heartbeat> heartbeat(
+            GroupClient client, StreamsGroupHeartbeatRequestData request) {
+        return service.streamsGroupHeartbeat(client, request)
+                .thenApply(it -> new Heartbeat(it.data(), it.creatableTopics().values()));
+    }
+
+    /** Members, topology and tasks. */
+    public CompletableFuture<List<StreamsGroupDescribeResponseData.DescribedGroup>> describe(
+            GroupClient client, List<String> groupIds) {
+        return service.streamsGroupDescribe(client, groupIds);
+    }
+}

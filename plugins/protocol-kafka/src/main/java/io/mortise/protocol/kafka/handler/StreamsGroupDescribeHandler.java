@@ -1,0 +1,77 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.handler;
+
+import io.mortise.protocol.kafka.coordinator.GroupClient;
+import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
+import io.mortise.protocol.kafka.coordinator.Groups;
+import io.mortise.protocol.kafka.session.Identity;
+import io.mortise.spi.security.ResourceType;
+
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInfo;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Members, topology and tasks of streams groups. */
+final class StreamsGroupDescribeHandler
+        extends GroupDescriptionHandler<StreamsGroupDescribeRequestData, DescribedGroup> {
+    StreamsGroupDescribeHandler(GroupCoordinators coordinators) {
+        super(coordinators);
+    }
+
+    @Override
+    List<String> groupIds(StreamsGroupDescribeRequestData asked) {
+        return asked.groupIds();
+    }
+
+    @Override
+    CompletableFuture<List<DescribedGroup>> describe(
+            Groups groups, GroupClient client, List<String> groupIds) {
+        return groups.streams().describe(client, groupIds);
+    }
+
+    @Override
+    DescribedGroup shown(
+            Identity client, StreamsGroupDescribeRequestData asked, DescribedGroup group) {
+        if (!topics(group).allMatch(it -> Access.seesTopic(client, it))) {
+            return failed(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED)
+                    .setErrorMessage("the group uses a topic that the client may not describe");
+        }
+        return asked.includeAuthorizedOperations()
+                ? group.setAuthorizedOperations(
+                        Access.operations(client, ResourceType.GROUP, group.groupId()))
+                : group;
+    }
+
+    private static Stream<String> topics(DescribedGroup group) {
+        if (group.topology() == null || group.topology().subtopologies() == null) {
+            return Stream.empty();
+        }
+        return group.topology().subtopologies().stream()
+                .flatMap(
+                        it ->
+                                Stream.of(
+                                        it.sourceTopics().stream(),
+                                        it.repartitionSinkTopics().stream(),
+                                        it.repartitionSourceTopics().stream().map(TopicInfo::name),
+                                        it.stateChangelogTopics().stream().map(TopicInfo::name)))
+                .flatMap(it -> it);
+    }
+
+    @Override
+    DescribedGroup failed(String groupId, Errors error) {
+        return new DescribedGroup().setGroupId(groupId).setErrorCode(error.code());
+    }
+
+    @Override
+    ApiMessage response(List<DescribedGroup> described) {
+        return new StreamsGroupDescribeResponseData().setGroups(described);
+    }
+}

@@ -1,0 +1,8 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.share;
+
+import org.apache.kafka.common.Uuid;
+
+/** A partition as share requests name it. */
+public record PartitionId(Uuid topicId, int index) {}

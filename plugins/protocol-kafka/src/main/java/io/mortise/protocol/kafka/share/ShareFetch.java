@@ -1,0 +1,199 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.share;
+
+import io.mortise.protocol.kafka.session.Request;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Tracing;
+import io.mortise.spi.queue.QueueDelivery;
+import io.netty.util.concurrent.ScheduledFuture;
+
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ShareFetchResponseData.ShareFetchableTopicResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ApiError;
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One ShareFetch request while it gathers records. It is answered when its acknowledgements are
+ * durable and it has enough, or has waited for long enough. Event loop.
+ */
+final class ShareFetch {
+    private static final int MOST_BYTES = 32 << 20;
+    private static final int MOST_RECORDS = 1 << 20;
+
+    /** For how long an answer waits for records that are on their way from a queue. */
+    private static final long LINGER_MILLIS = 2;
+
+    private final Request<ShareFetchRequestData> request;
+    private final ShareScope scope;
+    private final Map<PartitionId, PartitionConsumer> consumers = new LinkedHashMap<>();
+    private final Map<PartitionId, PartitionData> answers = new LinkedHashMap<>();
+    private final CompletableFuture<Void> gathered = new CompletableFuture<>();
+    private final Tracing.@Nullable Peer traced;
+    private final int maxRecords;
+    private final int maxBytes;
+    private @Nullable ScheduledFuture<?> timer;
+    private boolean lingers;
+    private boolean full;
+    private boolean ended;
+    private int records;
+    private long bytes;
+
+    ShareFetch(Request<ShareFetchRequestData> request, ShareScope scope) {
+        this.request = request;
+        this.scope = scope;
+        this.traced = scope.tracing().active() ? request.peer() : null;
+        this.maxRecords = Math.min(request.message().maxRecords(), MOST_RECORDS);
+        this.maxBytes = Math.min(request.message().maxBytes(), MOST_BYTES);
+    }
+
+    /** Whether the request asks for records at all. */
+    boolean wantsRecords() {
+        return maxRecords > 0 && maxBytes > 0;
+    }
+
+    /** Reads a partition, once it {@linkplain #start starts}. */
+    void add(PartitionId partition, PartitionConsumer consumer) {
+        consumers.put(partition, consumer);
+    }
+
+    /** Says why a partition cannot be read. */
+    void fail(PartitionId partition, Errors error) {
+        answer(partition).setErrorCode(error.code()).setErrorMessage(error.message());
+    }
+
+    private PartitionData answer(PartitionId partition) {
+        return answers.computeIfAbsent(
+                partition,
+                _ ->
+                        new PartitionData()
+                                .setPartitionIndex(partition.index())
+                                .setRecords(MemoryRecords.EMPTY));
+    }
+
+    /**
+     * Gathers records, and answers.
+     *
+     * @param acknowledged completes on the loop
+     */
+    void start(CompletionStage<Map<PartitionId, ApiError>> acknowledged) {
+        if (consumers.isEmpty() && answers.isEmpty()) {
+            gathered.complete(null);
+        } else {
+            // Also where all partitions fail: clients ask again at once.
+            wake(Math.min(request.message().maxWaitMs(), scope.settings().lockMillis() / 2));
+        }
+        consumers
+                .values()
+                .forEach(it -> it.begin(this, Math.ceilDiv(maxRecords, consumers.size())));
+        request.onCancel(this::end);
+        acknowledged.thenAcceptBoth(gathered, (outcomes, _) -> respond(outcomes));
+    }
+
+    private void wake(long millis) {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        timer =
+                request.connection()
+                        .loop()
+                        .schedule(() -> gathered.complete(null), millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Rights may have changed while it waited. */
+    boolean mayRead(Topic topic) {
+        return scope.mayRead().test(topic);
+    }
+
+    /** Counts a record in, if there is room; there is always room for the first. */
+    boolean admit(QueueDelivery delivery, int size) {
+        if (full || records > 0 && bytes + size > maxBytes) {
+            full = true;
+            return false;
+        }
+        records++;
+        bytes += size;
+        full = records == maxRecords;
+        if (traced != null) {
+            scope.tracing()
+                    .delivered(
+                            traced,
+                            delivery.stored(),
+                            request.message().groupId(),
+                            delivery.redelivered());
+        }
+        return true;
+    }
+
+    /** How many more records it takes. */
+    int room() {
+        return full ? 0 : maxRecords - records;
+    }
+
+    /** A partition has brought records. */
+    void progressed() {
+        if (!full && bytes < Math.max(1, request.message().minBytes())) {
+            return;
+        }
+        if (full || consumers.values().stream().noneMatch(PartitionConsumer::expectsMore)) {
+            gathered.complete(null);
+        } else if (!lingers) {
+            lingers = true;
+            wake(LINGER_MILLIS);
+        }
+    }
+
+    /** Takes no more records; it is answered with what it has. */
+    void end() {
+        if (ended) {
+            return;
+        }
+        ended = true;
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        consumers.forEach(
+                (partition, consumer) -> {
+                    AcquiredBatches batches = consumer.end();
+                    if (batches != null) {
+                        batches.answer(answer(partition));
+                    }
+                });
+        gathered.complete(null);
+    }
+
+    private void respond(Map<PartitionId, ApiError> acknowledged) {
+        end();
+        acknowledged.forEach(
+                (partition, outcome) ->
+                        answer(partition)
+                                .setAcknowledgeErrorCode(outcome.error().code())
+                                .setAcknowledgeErrorMessage(outcome.message()));
+        var response =
+                new ShareFetchResponseData()
+                        .setAcquisitionLockTimeoutMs(scope.settings().lockMillis());
+        answers.forEach(
+                (partition, answer) -> {
+                    ShareFetchableTopicResponse topic =
+                            response.responses().find(partition.topicId());
+                    if (topic == null) {
+                        topic = new ShareFetchableTopicResponse().setTopicId(partition.topicId());
+                        response.responses().add(topic);
+                    }
+                    topic.partitions().add(answer);
+                });
+        answers.clear(); // its session may keep it for long
+        request.connection().traffic().deliveries().add(records);
+        request.respond(response);
+    }
+}

@@ -1,0 +1,169 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.share;
+
+import io.mortise.protocol.kafka.mapping.TopicIds;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.queue.QueueSource;
+import io.mortise.spi.queue.QueueSpec;
+import io.mortise.spi.queue.TopicQueue;
+import io.mortise.spi.queue.TopicQueues;
+
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * The queues of one tenant's share groups. Any thread. Stages complete on the broker's own threads,
+ * or fail there with a {@link RefusedException}.
+ */
+public final class ShareQueues {
+    private static final Executor DIRECT = Runnable::run;
+
+    private final ProtocolContext context;
+    private final TenantId tenant;
+
+    public ShareQueues(ProtocolContext context, TenantId tenant) {
+        this.context = context;
+        this.tenant = tenant;
+    }
+
+    private static String name(String group, PartitionId partition) {
+        // A group's id may have a NUL, a queue's name may not.
+        String spelled =
+                group.indexOf(0) < 0
+                        ? "/" + group
+                        : "="
+                                + Base64.getEncoder()
+                                        .encodeToString(group.getBytes(StandardCharsets.UTF_8));
+        return "kafka/" + partition.topicId() + "/" + partition.index() + spelled;
+    }
+
+    private TopicQueues queues() {
+        TopicQueues queues = context.queues().topicQueues();
+        if (queues == null || !queues.ready()) {
+            throw new RefusedException(Reason.NOT_READY, "queues are not open");
+        }
+        return queues;
+    }
+
+    /** Runs a step that may be refused at once. */
+    private static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> step) {
+        return CompletableFuture.completedFuture(step).thenCompose(Supplier::get);
+    }
+
+    /** The queue of a group in a partition; null if the group has not begun there. */
+    @Nullable TopicQueue find(String group, PartitionId partition) {
+        TopicQueues queues = context.queues().topicQueues();
+        return queues == null ? null : queues.find(tenant, name(group, partition));
+    }
+
+    /**
+     * Has a group begin in a partition, unless it has.
+     *
+     * @param offset as for {@link TopicQueue#seek}
+     */
+    public CompletionStage<TopicQueue> begin(
+            String group, PartitionId partition, long offset, ShareSettings settings) {
+        return attempt(
+                () -> {
+                    var spec =
+                            new QueueSpec(
+                                    tenant,
+                                    name(group, partition),
+                                    true,
+                                    settings.options(),
+                                    Map.of());
+                    var source =
+                            new QueueSource(
+                                    TopicIds.mortise(partition.topicId()), partition.index());
+                    return queues().declare(spec, source, _ -> offset, DIRECT);
+                });
+    }
+
+    /** Has a group begin anew at an offset, whatever it has acknowledged. */
+    public CompletionStage<Void> reset(
+            String group, PartitionId partition, long offset, ShareSettings settings) {
+        return begin(group, partition, offset, settings)
+                .thenCompose(queue -> queue.seek(partition.index(), offset, DIRECT));
+    }
+
+    /** Forgets how far a group is in a partition, if it has begun there. */
+    public CompletionStage<?> delete(String group, PartitionId partition) {
+        return attempt(
+                () -> {
+                    TopicQueue queue = queues().find(tenant, name(group, partition));
+                    return queue == null
+                            ? CompletableFuture.completedFuture(0L)
+                            : queue.delete(false, false, DIRECT);
+                });
+    }
+
+    /** How far a group is in a partition; empty if it has not begun there. */
+    public CompletionStage<Optional<TopicQueue.Position>> position(
+            String group, PartitionId partition) {
+        return attempt(
+                () -> {
+                    TopicQueue queue = queues().find(tenant, name(group, partition));
+                    return queue == null
+                            ? CompletableFuture.completedFuture(Optional.empty())
+                            : queue.positions(DIRECT).thenApply(it -> it.stream().findFirst());
+                });
+    }
+
+    /**
+     * The first offset whose record has that timestamp or a later one; {@link TopicQueue#LATEST} if
+     * none has.
+     */
+    public CompletionStage<Long> offsetAt(PartitionId partition, long timestampMillis) {
+        Partition log = log(partition);
+        if (log == null) {
+            return CompletableFuture.failedFuture(
+                    new RefusedException(Reason.NOT_READY, "the partition is not led here"));
+        }
+        CompletableFuture<Long> found = new CompletableFuture<>();
+        log.offsetForTimestamp(
+                timestampMillis,
+                context.scheduler()::execute,
+                (offset, _, _, refusal) -> {
+                    if (refusal == null) {
+                        found.complete(offset < 0 ? TopicQueue.LATEST : offset);
+                    } else {
+                        found.completeExceptionally(new RefusedException(refusal));
+                    }
+                });
+        return found;
+    }
+
+    /** The log of a partition, or null if it is not led here. */
+    public @Nullable Partition log(PartitionId partition) {
+        return log(
+                context.broker().topics().find(TopicIds.mortise(partition.topicId())),
+                partition.index());
+    }
+
+    /** The same by the topic's name. */
+    public @Nullable Partition log(TopicPartition partition) {
+        return log(
+                context.broker().topics().find(tenant, partition.topic()), partition.partition());
+    }
+
+    private static @Nullable Partition log(@Nullable Topic topic, int index) {
+        return topic == null || index < 0 || index >= topic.partitionCount()
+                ? null
+                : topic.partition(index);
+    }
+}

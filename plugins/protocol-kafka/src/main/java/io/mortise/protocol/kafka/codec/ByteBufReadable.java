@@ -4,6 +4,7 @@
 package io.mortise.protocol.kafka.codec;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 
 import org.apache.kafka.common.protocol.Readable;
 
@@ -66,6 +67,10 @@ public final class ByteBufReadable implements Readable {
         String text =
                 buffer.toString(buffer.readerIndex(), checked(length), StandardCharsets.UTF_8);
         buffer.skipBytes(length);
+        // A byte that is no UTF-8 becomes three, and answers and logs quote what was asked.
+        if (length > Short.MAX_VALUE / 3 && ByteBufUtil.utf8Bytes(text) > Short.MAX_VALUE) {
+            throw new MalformedRequestException("a string of " + length + " bytes is no UTF-8");
+        }
         return text;
     }
 

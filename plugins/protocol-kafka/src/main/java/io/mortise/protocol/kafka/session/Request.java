@@ -10,6 +10,8 @@ import io.netty.buffer.ByteBuf;
 
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -20,6 +22,8 @@ import java.util.function.Function;
  * order they are given in.
  */
 public final class Request<Q extends ApiMessage> {
+    private static final Logger LOG = LoggerFactory.getLogger(Request.class);
+
     private final KafkaConnection connection;
     private final Api api;
     private final RequestHeader header;
@@ -86,9 +90,22 @@ public final class Request<Q extends ApiMessage> {
 
     private void send(ApiMessage body) {
         if (connection.inEventLoop()) {
-            encode(body);
+            encodeOrEnd(body);
         } else {
-            connection.execute(() -> encode(body));
+            connection.execute(() -> encodeOrEnd(body));
+        }
+    }
+
+    /** Behind a request that cannot be answered, all later ones would wait for ever. */
+    private void encodeOrEnd(ApiMessage body) {
+        try {
+            encode(body);
+        } catch (RuntimeException e) {
+            // The client's own doing: a message that quotes a name of 32 KB fits no string.
+            if (!String.valueOf(e.getMessage()).endsWith("too long to be serialized")) {
+                LOG.error("kafka request cannot be answered: {}", header, e);
+            }
+            connection.fail(api + " cannot be answered: " + e.getMessage());
         }
     }
 

@@ -119,6 +119,7 @@
         <duckdb.version>1.5.6.0</duckdb.version>
         <kafka-clients-old.version>3.9.2</kafka-clients-old.version>
         <re2j.version>1.8</re2j.version>
+        <kafka-clients-oldest.version>2.8.2</kafka-clients-oldest.version>
         <!-- What kafka-streams is built against; tests only. -->
         <streams-rocksdb.version>10.1.3</streams-rocksdb.version>
         <paho.version>1.2.5</paho.version>

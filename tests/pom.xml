@@ -304,7 +304,7 @@
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- The older Kafka client runs in a class loader of its own. -->
+                        <!-- Older Kafka clients run in a class loader or a process of their own. -->
                         <id>old-kafka-client</id>
                         <phase>process-test-resources</phase>
                         <goals>
@@ -316,6 +316,12 @@
                                     <groupId>org.apache.kafka</groupId>
                                     <artifactId>kafka-clients</artifactId>
                                     <version>${kafka-clients-old.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.apache.kafka</groupId>
+                                    <artifactId>kafka-clients</artifactId>
+                                    <version>${kafka-clients-oldest.version}</version>
+                                    <outputDirectory>${project.build.directory}/kafka-clients-2</outputDirectory>
                                 </artifactItem>
                             </artifactItems>
                             <outputDirectory>${project.build.directory}/kafka-clients-3</outputDirectory>

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,20 +18,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A client in another language, which is told the broker's address in URL. */
-final class ForeignProgram implements AutoCloseable {
+public final class ForeignProgram implements AutoCloseable {
     /** Programs in other languages, each in the folder of its library. */
-    static final Path CLIENTS =
+    public static final Path CLIENTS =
             Path.of(System.getProperty("mortise.root"), "tests/src/test/clients");
 
     /** Debian's, which finds Debian's packages. */
-    static final String PYTHON = "/usr/bin/python3";
+    public static final String PYTHON = "/usr/bin/python3";
 
     private final Process process;
     private final BufferedReader output;
     private final StringBuilder printed = new StringBuilder();
 
     /** Starts it with {@code folder} as its own. */
-    ForeignProgram(Path folder, String url, List<String> command) throws IOException {
+    public ForeignProgram(Path folder, String url, List<String> command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
         builder.environment().put("URL", url);
         builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
@@ -38,11 +41,31 @@ final class ForeignProgram implements AutoCloseable {
     }
 
     /** Runs it to its end, which must be a good one, and gives what it printed. */
-    static String run(Path folder, String url, String... command)
+    public static String run(Path folder, String url, String... command)
             throws IOException, InterruptedException {
         try (var program = new ForeignProgram(folder, url, List.of(command))) {
             return program.finish();
         }
+    }
+
+    /**
+     * Copies a folder of {@link #CLIENTS} to where it is kept between runs, so that its packages
+     * are fetched once, and has npm install them.
+     *
+     * @return the copy
+     */
+    public static Path withNodeModules(String name) throws IOException, InterruptedException {
+        need("node", "nodejs");
+        need("npm", "npm");
+        Path copy = Path.of(System.getProperty("mortise.root"), "tests/target/clients", name);
+        Files.createDirectories(copy);
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(CLIENTS.resolve(name))) {
+            for (Path file : files) {
+                Files.copy(file, copy.resolve(file.getFileName()), REPLACE_EXISTING);
+            }
+        }
+        run(copy, "", "npm", "install", "--prefer-offline", "--no-audit", "--no-fund");
+        return copy;
     }
 
     /**
@@ -58,9 +81,9 @@ final class ForeignProgram implements AutoCloseable {
     }
 
     /** The same of a library for {@link #PYTHON}. */
-    static void needPython(String library) {
+    public static void needPython(String library) {
         Path module = Path.of("/usr/lib/python3/dist-packages", library);
-        need(Files.isDirectory(module), library, "python3-" + library);
+        need(Files.isDirectory(module), library, "python3-" + library.replace('_', '-'));
     }
 
     private static void need(boolean found, String what, String debianPackage) {
@@ -85,7 +108,7 @@ final class ForeignProgram implements AutoCloseable {
     }
 
     /** Waits for its good end, and gives what it printed. */
-    String finish() throws IOException, InterruptedException {
+    public String finish() throws IOException, InterruptedException {
         output.lines().forEach(line -> printed.append(line).append('\n'));
         assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).as(printed.toString()).isZero();

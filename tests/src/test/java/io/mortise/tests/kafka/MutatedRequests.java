@@ -228,7 +228,8 @@ final class MutatedRequests {
             case "principal", "principal_filter" -> "User:" + NAME;
             case "host", "host_filter" -> "*";
             case "member_id" -> random.nextBoolean() ? "" : NAME;
-            case "group_id" -> NAME + "-" + kindOfGroup(path);
+            case "group_id", "group_ids", "groups", "groups_names" ->
+                    NAME + "-" + kindOfGroup(path);
             default -> NAME;
         };
     }

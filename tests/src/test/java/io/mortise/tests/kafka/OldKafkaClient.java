@@ -29,7 +29,7 @@ final class OldKafkaClient implements AutoCloseable {
 
     OldKafkaClient(String bootstrap) throws IOException {
         this.bootstrap = bootstrap;
-        this.loader = new Isolated(jar());
+        this.loader = new Isolated(jar(3).toUri().toURL());
     }
 
     /** Takes Kafka from the old jar and everything else (codecs, logging) from the class path. */
@@ -50,10 +50,11 @@ final class OldKafkaClient implements AutoCloseable {
         }
     }
 
-    private static URL jar() throws IOException {
+    /** Of the client of that major version, which the build has copied. */
+    static Path jar(int major) throws IOException {
         try (DirectoryStream<Path> jars =
-                Files.newDirectoryStream(Path.of("target", "kafka-clients-3"), "*.jar")) {
-            return jars.iterator().next().toUri().toURL();
+                Files.newDirectoryStream(Path.of("target", "kafka-clients-" + major), "*.jar")) {
+            return jars.iterator().next().toAbsolutePath();
         }
     }
 

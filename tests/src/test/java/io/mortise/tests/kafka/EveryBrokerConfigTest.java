@@ -56,14 +56,6 @@ class EveryBrokerConfigTest {
                     Map.entry("segment.ms", "31"),
                     Map.entry("unclean.leader.election.enable", "true"));
 
-    private static final String SETTINGS =
-            """
-            topics:
-              defaults: {partitions: 3, %s}
-            plugins:
-              protocol-kafka: {auto.create.topics: false, groups.partitions: 2, request.max.bytes: 5000000}
-            """;
-
     private KafkaBroker broker;
     private Admin admin;
     private ConfigWalk walk;
@@ -74,7 +66,15 @@ class EveryBrokerConfigTest {
                 TOPIC_DEFAULTS.entrySet().stream()
                         .map(it -> it.getKey() + ": " + it.getValue())
                         .collect(Collectors.joining(", "));
-        broker = new KafkaBroker(data, SETTINGS.formatted(defaults));
+        String settings =
+                """
+                topics:
+                  defaults: {partitions: 3, %s}
+                plugins:
+                  protocol-kafka: {auto.create.topics: false, groups.partitions: 2, request.max.bytes: 5000000}
+                """
+                        .formatted(defaults);
+        broker = new KafkaBroker(data, settings);
         admin = broker.admin();
         walk = new ConfigWalk(admin, ConfigResource.Type.BROKER);
         create("plain");

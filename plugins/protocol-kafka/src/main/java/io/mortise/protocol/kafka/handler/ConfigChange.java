@@ -18,13 +18,15 @@ import java.util.Map;
 
 /** Changes the configs of resources, as the old and the new request for that ask alike. */
 final class ConfigChange {
-    static final String NO_GROUP_ID = "the group's id is empty";
+    /** Any id has configs, so nothing else bounds the work and the answer. */
+    private static final int MOST_GROUPS = 1_000;
 
     private final Services services;
     private final GroupConfigs groups;
     private final KafkaConnection connection;
     private final boolean validateOnly;
     private final Completions completions = new Completions();
+    private int groupsNamed;
 
     ConfigChange(
             Services services,
@@ -44,6 +46,14 @@ final class ConfigChange {
             case CLIENT_METRICS -> "Mortise does not collect clients' metrics (KIP-714)";
             default -> "resource type " + resourceType + " is unknown";
         };
+    }
+
+    /** Why a request may not name that group as its {@code nth}, from 1; null if it may. */
+    static @Nullable String groupFault(String id, int nth) {
+        if (nth > MOST_GROUPS) {
+            return "a request names at most " + MOST_GROUPS + " groups";
+        }
+        return id.isEmpty() ? "the group's id is empty" : null;
     }
 
     /** Begins the change, or tells {@code failure} why not. */
@@ -95,10 +105,11 @@ final class ConfigChange {
     }
 
     private void alterGroup(String id, ConfigEdits edits, Completions.Failure failure) {
+        String fault = groupFault(id, ++groupsNamed);
         if (!Access.group(connection.identity(), Operation.ALTER_CONFIGS, id)) {
             failure.failed(Errors.GROUP_AUTHORIZATION_FAILED, "no right to alter configs");
-        } else if (id.isEmpty()) {
-            failure.failed(Errors.INVALID_REQUEST, NO_GROUP_ID);
+        } else if (fault != null) {
+            failure.failed(Errors.INVALID_REQUEST, fault);
         } else {
             completions.add(
                     groups.alter(

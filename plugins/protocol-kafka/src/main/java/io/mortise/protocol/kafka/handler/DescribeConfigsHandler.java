@@ -46,6 +46,7 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
         private final Completions completions = new Completions();
         private @Nullable CompletionStage<List<ConfigKey>> groupKeys;
         private @Nullable CompletionStage<List<ConfigKey>> brokerKeys;
+        private int groupsNamed;
 
         Answer(Request<DescribeConfigsRequestData> request) {
             this.request = request;
@@ -89,10 +90,11 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
 
         private void describeGroup(DescribeConfigsResource asked, DescribeConfigsResult result) {
             String id = asked.resourceName();
+            String fault = ConfigChange.groupFault(id, ++groupsNamed);
             if (!Access.group(connection.identity(), Operation.DESCRIBE_CONFIGS, id)) {
                 fail(result, Errors.GROUP_AUTHORIZATION_FAILED);
-            } else if (id.isEmpty()) {
-                fail(result, Errors.INVALID_REQUEST, ConfigChange.NO_GROUP_ID);
+            } else if (fault != null) {
+                fail(result, Errors.INVALID_REQUEST, fault);
             } else {
                 if (groupKeys == null) {
                     groupKeys = groups.keys();

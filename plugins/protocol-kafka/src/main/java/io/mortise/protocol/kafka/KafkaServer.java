@@ -45,34 +45,6 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     private static final int DEFAULT_PORT = 9092;
     private static final int FIRST_FRAME_TIMEOUT_SECONDS = 10;
 
-    /** Settings handed to Kafka's coordinator under Kafka's names. */
-    private static final List<String> GROUP_CONFIGS =
-            List.of(
-                    "group.initial.rebalance.delay.ms",
-                    "group.min.session.timeout.ms",
-                    "group.max.session.timeout.ms",
-                    "group.consumer.session.timeout.ms",
-                    "group.consumer.min.session.timeout.ms",
-                    "group.consumer.heartbeat.interval.ms",
-                    "group.consumer.min.heartbeat.interval.ms",
-                    "group.share.record.lock.duration.ms",
-                    "group.share.min.record.lock.duration.ms",
-                    "group.share.max.record.lock.duration.ms",
-                    "group.share.delivery.count.limit",
-                    "group.share.partition.max.record.locks",
-                    "group.share.max.share.sessions",
-                    "group.share.max.size",
-                    "group.share.session.timeout.ms",
-                    "group.share.min.session.timeout.ms",
-                    "group.share.heartbeat.interval.ms",
-                    "group.share.min.heartbeat.interval.ms",
-                    "group.streams.session.timeout.ms",
-                    "group.streams.min.session.timeout.ms",
-                    "group.streams.heartbeat.interval.ms",
-                    "group.streams.min.heartbeat.interval.ms",
-                    "group.streams.initial.rebalance.delay.ms",
-                    "offsets.retention.minutes");
-
     private final ProtocolContext context;
     private final WarmUp warmUp;
     private final int maxRequestBytes;
@@ -130,11 +102,10 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
         this.revocations = context.broker().security().onRevoked(this::revoke);
     }
 
+    /** The settings that are handed to Kafka's coordinator; they have Kafka's names. */
     private static Map<String, String> groupConfigs(PluginConfig config) {
-        Map<String, String> kafka = new HashMap<>();
-        for (String key : GROUP_CONFIGS) {
-            kafka.put(key, config.text(key));
-        }
+        Map<String, String> kafka = new HashMap<>(config.values());
+        kafka.keySet().removeIf(key -> !key.startsWith("group.") && !key.startsWith("offsets."));
         return kafka;
     }
 

@@ -27,5 +27,15 @@
             <artifactId>mortise-connector-testing</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-protocol-amqp</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>com.rabbitmq</groupId>
+            <artifactId>amqp-client</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 </project>

@@ -51,12 +51,19 @@ public final class ConnectorBroker implements AutoCloseable {
     /** Starts one with these connector plugins. */
     public static ConnectorBroker start(Path data, String... connectorPlugins)
             throws IOException, InterruptedException {
+        return start(data, 0, connectorPlugins);
+    }
+
+    /** The same on a port that Kafka's clients find again after a restart; 0: any. */
+    public static ConnectorBroker start(Path data, int kafkaPort, String... connectorPlugins)
+            throws IOException, InterruptedException {
         String[] plugins =
                 Stream.concat(
                                 Stream.of("protocol-mqtt", "protocol-kafka", "storage-segment"),
                                 Stream.of(connectorPlugins))
                         .toArray(String[]::new);
-        return new ConnectorBroker(EmbeddedBroker.builder(data).plugins(plugins).start());
+        return new ConnectorBroker(
+                EmbeddedBroker.builder(data).plugins(plugins).port("kafka", kafkaPort).start());
     }
 
     /** Of Kafka's clients. */

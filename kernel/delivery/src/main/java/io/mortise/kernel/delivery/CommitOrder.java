@@ -105,7 +105,7 @@ final class CommitOrder {
      */
     int beginRead(int mostBytes) {
         int earned = wentBack ? usedBytes : Math.max(usedBytes, stepBytes);
-        stepBytes = (int) Math.clamp(2L * earned, 1, mostBytes);
+        stepBytes = Math.clamp(2L * earned, 1, mostBytes);
         usedBytes = 0;
         wentBack = inside != null;
         return stepBytes;

@@ -542,9 +542,11 @@ public abstract class SessionModelSuite {
                 watchers.removeIf(each -> failures || !each.connected());
                 watchers.forEach(Run::quick);
             }
-            world.run(1_000);
+            do { // a window of one takes its time over large transactions
+                readers.values().forEach(Run::collect);
+                world.run(1_000);
+            } while (readers.values().stream().anyMatch(it -> !it.client.got.isEmpty()));
             assertThat(inFlight).as("exactly-once publishes all done").isEmpty();
-            readers.values().forEach(Run::collect);
         }
 
         private void check(Reader reader) {

@@ -39,13 +39,15 @@ final class PositionSaver {
 
     private void save() {
         Map<PartitionKey, LogPosition> now = session.positions();
-        session.inFlight()
-                .each(
-                        (id, state, qos, partition, place) -> {
-                            if (partition != null && (qos == 1 || state == InFlight.RESERVED)) {
-                                now.computeIfPresent(partition, (p, at) -> at.min(place));
-                            }
-                        });
+        InFlight inFlight = session.inFlight();
+        inFlight.each(
+                (id, state, qos, partition, place) -> {
+                    // What the session's log knows of is sent again from there.
+                    boolean unnoted = !inFlight.known(inFlight.find(id));
+                    if (partition != null && (unnoted || state == InFlight.RESERVED)) {
+                        now.computeIfPresent(partition, (p, at) -> at.min(place));
+                    }
+                });
         Map<PartitionKey, LogPosition> moved = new HashMap<>(now);
         moved.entrySet().removeAll(saved.entrySet());
         saved = now;

@@ -347,4 +347,35 @@ class SessionCrashTest {
         world.run(50);
         assertThat(subscriber.payloads()).containsExactly("2", "3");
     }
+
+    @Test
+    void whatAnEarlierConnectionLeftInFlightDoesNotTakeThePositionBack() {
+        Client publisher = world.connected("publisher");
+        Client first = world.connected("reader", false, 3600, 10);
+        first.subscribe("t/#", 2);
+        first.answers = false;
+        publisher.publish("t/a", "unanswered", 1);
+        publisher.session().publishExactlyOnce(1, World.message("t/a", "once", 2), refusal -> {});
+        world.run(500);
+        first.unacknowledged.removeFirst();
+        first.answerAll();
+        world.run(100);
+        assertThat(first.payloads()).containsExactly("unanswered", "once");
+        first.close(End.NORMAL);
+
+        Client second = world.connect("reader", false, 3600, 10, null);
+        second.answers = false;
+        world.run(100);
+        second.session().start();
+        publisher.publish("t/a", "answered", 1);
+        world.run(2_000);
+        second.unacknowledged.removeFirst();
+        second.answerAll(); // has the position saved
+        world.run(100);
+        world.crash();
+
+        Client third = world.connected("reader", false, 3600, 10);
+        world.run(500);
+        assertThat(third.payloads()).containsExactly("unanswered");
+    }
 }

@@ -18,7 +18,7 @@ import java.util.Set;
 
 /**
  * One session's own place in one partition while it does not keep up with the feed: reads the log
- * in {@link CommitOrder}, in bounded steps, and holds no memory between them. Once it reaches the
+ * in {@link CommitOrder}, in bounded steps, and holds no records between them. Once it reaches the
  * feed's place the session is live again; the feed's and this reader's messages are never the same.
  * What {@link Postings} say that nobody wants it passes over. Used on the loop.
  */

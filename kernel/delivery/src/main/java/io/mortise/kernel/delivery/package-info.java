@@ -13,6 +13,7 @@
  *       CatchUpTest}).
  *   <li>Nobody is shown an open or aborted transaction, and nobody misses a committed one ({@code
  *       SegmentTransactionTest}).
+ *   <li>An open transaction holds back no session and no queue ({@code CommitOrderTest}).
  *   <li>Creating a topic holds up its own publisher only; what may not be read is not delivered
  *       ({@code SessionTest}).
  *   <li>A subscription gets all that is published after it, and nothing older ({@code

@@ -7,22 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
-import org.apache.kafka.clients.admin.ScramMechanism;
-import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -77,38 +64,18 @@ class UnsupportedCallsTest {
     }
 
     private static Map<String, Function<Admin, KafkaFuture<?>>> security() {
-        var rule =
-                new AclBinding(
-                        new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL),
-                        new AccessControlEntry(
-                                "User:a", "*", AclOperation.READ, AclPermissionType.ALLOW));
-        var scram = new UserScramCredentialDeletion("a", ScramMechanism.SCRAM_SHA_256);
         byte[] token = {1};
         return Map.of(
-                "alterUserScramCredentials",
-                        it -> it.alterUserScramCredentials(List.of(scram)).all(),
-                "createAcls", it -> it.createAcls(List.of(rule)).all(),
                 "createDelegationToken", it -> it.createDelegationToken().delegationToken(),
-                "deleteAcls", it -> it.deleteAcls(List.of(AclBindingFilter.ANY)).all(),
-                "describeAcls", it -> it.describeAcls(AclBindingFilter.ANY).values(),
                 "describeDelegationToken", it -> it.describeDelegationToken().delegationTokens(),
-                "describeUserScramCredentials", it -> it.describeUserScramCredentials().all(),
                 "expireDelegationToken", it -> it.expireDelegationToken(token).expiryTimestamp(),
                 "renewDelegationToken", it -> it.renewDelegationToken(token).expiryTimestamp());
     }
 
     private static Map<String, Function<Admin, KafkaFuture<?>>> cluster() {
-        var entity = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "a"));
-        var quota =
-                new ClientQuotaAlteration(
-                        entity, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1.0)));
         var voter = Set.of(new RaftVoterEndpoint("CONTROLLER", "localhost", 1));
         Map<String, Function<Admin, KafkaFuture<?>>> calls = new TreeMap<>();
         calls.put("addRaftVoter", it -> it.addRaftVoter(1, Uuid.ONE_UUID, voter).all());
-        calls.put("alterClientQuotas", it -> it.alterClientQuotas(List.of(quota)).all());
-        calls.put(
-                "describeClientQuotas",
-                it -> it.describeClientQuotas(ClientQuotaFilter.all()).entities());
         calls.put("removeRaftVoter", it -> it.removeRaftVoter(1, Uuid.ONE_UUID).all());
         calls.put("unregisterBroker", it -> it.unregisterBroker(9).all());
         return calls;

@@ -6,6 +6,7 @@ import io.mortise.kernel.config.HostRange;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.AccessRule.Effect;
 import io.mortise.spi.security.AccessRule.PatternType;
+import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.Security.Client;
 
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * The rules of one effect, one principal and one resource type, compiled. A literal name of a topic
@@ -50,6 +52,11 @@ final class RuleMatcher {
 
     private static final String ANY = "*";
 
+    /** Their names have no levels: a slash in one is a character like any other. */
+    private static final Set<ResourceType> FLAT =
+            Set.of(ResourceType.GROUP, ResourceType.TRANSACTION);
+
+    private final boolean flat;
     private final int everywhere;
     private final LiteralTable literals;
     private final Pattern[] patterns;
@@ -79,6 +86,7 @@ final class RuleMatcher {
                 names.merge(rule.pattern(), operations, (a, b) -> a | b);
             }
         }
+        flat = !rules.isEmpty() && FLAT.contains(rules.getFirst().resourceType());
         everywhere = every;
         literals = new LiteralTable(names);
         patterns = others.toArray(Pattern[]::new);
@@ -95,7 +103,7 @@ final class RuleMatcher {
                 || (literals.find(name, name.length()) & operation) != 0) {
             return true;
         }
-        int slash = name.indexOf('/');
+        int slash = flat ? -1 : name.indexOf('/');
         if (slash >= 0 && (literals.find(name, slash) & operation) != 0) {
             return true;
         }

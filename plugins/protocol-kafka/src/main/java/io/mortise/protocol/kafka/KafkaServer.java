@@ -11,10 +11,13 @@ import io.mortise.protocol.kafka.coordinator.GroupSettings;
 import io.mortise.protocol.kafka.coordinator.TransactionCoordinators;
 import io.mortise.protocol.kafka.handler.FetchSessions;
 import io.mortise.protocol.kafka.handler.Handlers;
+import io.mortise.protocol.kafka.handler.SecurityHandlers;
 import io.mortise.protocol.kafka.handler.Services;
+import io.mortise.protocol.kafka.quota.ClientQuotas;
 import io.mortise.protocol.kafka.session.ApiTable;
 import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.protocol.kafka.session.KafkaConnection;
+import io.mortise.protocol.kafka.session.LoginRules;
 import io.mortise.protocol.kafka.session.Traffic;
 import io.mortise.protocol.kafka.session.WarmUp;
 import io.mortise.spi.Registration;
@@ -54,6 +57,8 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     private final TransactionCoordinators transactions;
     private final GroupListing listing;
     private final GroupChanges changes;
+    private final LoginRules logins;
+    private final ClientQuotas quotas;
     private final ApiTable apis;
     private final Traffic traffic;
     private final Set<KafkaConnection> connections = ConcurrentHashMap.newKeySet();
@@ -64,6 +69,7 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
         this.context = context;
         PluginConfig config = context.config();
         this.maxRequestBytes = Math.toIntExact(config.integer("request.max.bytes"));
+        this.logins = new LoginRules(context);
         this.warmUp = new WarmUp(context.scheduler());
         this.maxIdleMillis = config.integer("connections.max.idle.ms");
         this.sendBufferBytes = Math.toIntExact(config.integer("socket.send.buffer.bytes"));
@@ -89,6 +95,8 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                         Math.toIntExact(
                                 config.integer("max.incremental.fetch.session.cache.slots")));
         this.apis = Handlers.table(services, sessions, groups, transactions, context.audit());
+        this.quotas = new ClientQuotas(context.definitions(), context.clock());
+        SecurityHandlers.add(apis, context, quotas);
         this.traffic = Traffic.in(context.metrics());
         context.metrics().gauge("mortise_kafka_connections", "Open connections", connections::size);
         this.listener =
@@ -119,8 +127,10 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                 new KafkaConnection(
                         accepted,
                         apis,
-                        new Identity(context.broker().security(), accepted.remote()),
-                        traffic);
+                        new Identity(logins, accepted.remote()),
+                        traffic,
+                        quotas,
+                        context.clock());
         connections.add(connection);
         accepted.channel().closeFuture().addListener(closed -> connections.remove(connection));
         accepted.channel()
@@ -190,6 +200,7 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
         listener.close();
         revocations.close();
         transactions.close();
+        quotas.close();
         groups.close();
     }
 }

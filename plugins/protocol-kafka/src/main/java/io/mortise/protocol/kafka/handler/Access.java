@@ -8,8 +8,13 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
+
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * The rights of one client, as Kafka asks for them. The log tells the operator what a client is
@@ -18,23 +23,37 @@ import org.jspecify.annotations.Nullable;
  */
 final class Access {
     /** Kafka's name of the only cluster resource. */
-    private static final String CLUSTER = "kafka-cluster";
+    static final String CLUSTER = "kafka-cluster";
 
-    /** Kafka's codes of operations (AclOperation), by ordinal of ours up to IDEMPOTENT_WRITE. */
-    private static final int READ_CODE = 3;
-
-    private static final Operation[] IN_ORDER_OF_CODE = {
-        Operation.READ,
-        Operation.WRITE,
-        Operation.CREATE,
-        Operation.DELETE,
-        Operation.ALTER,
-        Operation.DESCRIBE,
-        Operation.CLUSTER_ACTION,
-        Operation.DESCRIBE_CONFIGS,
-        Operation.ALTER_CONFIGS,
-        Operation.IDEMPOTENT_WRITE
-    };
+    /** What Kafka knows of each kind of resource. */
+    private static final Map<ResourceType, Set<Operation>> OPERATIONS =
+            Map.of(
+                    ResourceType.TOPIC,
+                    EnumSet.of(
+                            Operation.READ,
+                            Operation.WRITE,
+                            Operation.CREATE,
+                            Operation.DELETE,
+                            Operation.ALTER,
+                            Operation.DESCRIBE,
+                            Operation.DESCRIBE_CONFIGS,
+                            Operation.ALTER_CONFIGS),
+                    ResourceType.GROUP,
+                    EnumSet.of(
+                            Operation.READ,
+                            Operation.DELETE,
+                            Operation.DESCRIBE,
+                            Operation.DESCRIBE_CONFIGS,
+                            Operation.ALTER_CONFIGS),
+                    ResourceType.CLUSTER,
+                    EnumSet.of(
+                            Operation.CREATE,
+                            Operation.ALTER,
+                            Operation.DESCRIBE,
+                            Operation.CLUSTER_ACTION,
+                            Operation.DESCRIBE_CONFIGS,
+                            Operation.ALTER_CONFIGS,
+                            Operation.IDEMPOTENT_WRITE));
 
     private Access() {}
 
@@ -73,13 +92,9 @@ final class Access {
         return client.may(operation, ResourceType.CLUSTER, CLUSTER);
     }
 
-    /** Describe follows from each of the others (as Kafka's AclAuthorizer has it). */
+    /** Describe follows from read, write, delete and alter, unless a rule denies it. */
     static boolean seesTopic(Identity client, String name) {
-        return client.may(Operation.DESCRIBE, ResourceType.TOPIC, name)
-                || client.may(Operation.READ, ResourceType.TOPIC, name)
-                || client.may(Operation.WRITE, ResourceType.TOPIC, name)
-                || client.may(Operation.DELETE, ResourceType.TOPIC, name)
-                || client.may(Operation.ALTER, ResourceType.TOPIC, name);
+        return client.may(Operation.DESCRIBE, ResourceType.TOPIC, name);
     }
 
     static boolean describeTopic(Identity client, String name) {
@@ -87,11 +102,8 @@ final class Access {
                 || refused(client, Operation.DESCRIBE, ResourceType.TOPIC, name);
     }
 
-    /** Describe follows from read and delete. */
     static boolean seesGroup(Identity client, String id) {
-        return client.may(Operation.DESCRIBE, ResourceType.GROUP, id)
-                || client.may(Operation.READ, ResourceType.GROUP, id)
-                || client.may(Operation.DELETE, ResourceType.GROUP, id);
+        return client.may(Operation.DESCRIBE, ResourceType.GROUP, id);
     }
 
     static boolean describeGroup(Identity client, String id) {
@@ -105,9 +117,9 @@ final class Access {
     /** The operations allowed, as a bit field by Kafka's codes (KIP-430). */
     static int operations(Identity client, ResourceType type, String name) {
         int bits = 0;
-        for (int i = 0; i < IN_ORDER_OF_CODE.length; i++) {
-            if (client.may(IN_ORDER_OF_CODE[i], type, name)) {
-                bits |= 1 << (i + READ_CODE);
+        for (Operation operation : OPERATIONS.getOrDefault(type, Set.of())) {
+            if (client.may(operation, type, name)) {
+                bits |= 1 << AclOperation.valueOf(operation.name()).code();
             }
         }
         return bits;

@@ -3,14 +3,22 @@
 package io.mortise.protocol.kafka.handler;
 
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
@@ -79,6 +87,14 @@ record AdminOutcome(String resource, Errors error, Map<String, String> details) 
                     List.of(reset((AlterShareGroupOffsetsRequestData) asked, it));
             case DeleteShareGroupOffsetsResponseData it ->
                     List.of(unshared((DeleteShareGroupOffsetsRequestData) asked, it));
+            case CreateAclsResponseData it ->
+                    SecurityOutcomes.of((CreateAclsRequestData) asked, it);
+            case DeleteAclsResponseData it ->
+                    SecurityOutcomes.of((DeleteAclsRequestData) asked, it);
+            case AlterUserScramCredentialsResponseData it ->
+                    SecurityOutcomes.of((AlterUserScramCredentialsRequestData) asked, it);
+            case AlterClientQuotasResponseData it ->
+                    SecurityOutcomes.of((AlterClientQuotasRequestData) asked, it);
             default -> throw new IllegalArgumentException("no change: " + answer.getClass());
         };
     }

@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the PLAIN token. A refused client is told so, then disconnected. */
+/** Takes a message of the chosen mechanism. A refused client is told so, then disconnected. */
 public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthenticateRequestData> {
     @Override
     public void handle(Request<SaslAuthenticateRequestData> request) {
@@ -28,14 +28,15 @@ public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthent
                 .authenticate(
                         connection,
                         request.message().authBytes(),
-                        refusal -> answer(request, refusal));
+                        (bytes, refusal) -> answer(request, bytes, refusal));
     }
 
     private static void answer(
-            Request<SaslAuthenticateRequestData> request, @Nullable Refusal refusal) {
+            Request<SaslAuthenticateRequestData> request, byte[] bytes, @Nullable Refusal refusal) {
         if (refusal == null) {
             request.respond(
                     new SaslAuthenticateResponseData()
+                            .setAuthBytes(bytes)
                             .setSessionLifetimeMs(request.connection().identity().lifeMillis()));
             return;
         }

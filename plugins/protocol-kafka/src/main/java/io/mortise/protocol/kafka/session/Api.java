@@ -4,19 +4,25 @@ package io.mortise.protocol.kafka.session;
 
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DescribeAclsRequestData;
+import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -26,6 +32,7 @@ import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -91,6 +98,9 @@ public enum Api {
     END_TXN(26, 0, 5, 3),
     WRITE_TXN_MARKERS(27, 1, 2, 1),
     TXN_OFFSET_COMMIT(28, 0, 5, 3),
+    DESCRIBE_ACLS(29, 1, 3, 2),
+    CREATE_ACLS(30, 1, 3, 2),
+    DELETE_ACLS(31, 1, 3, 2),
     DESCRIBE_CONFIGS(32, 1, 4, 4),
     ALTER_CONFIGS(33, 0, 2, 2),
     ALTER_REPLICA_LOG_DIRS(34, 1, 2, 2),
@@ -103,6 +113,10 @@ public enum Api {
     ALTER_PARTITION_REASSIGNMENTS(45, 0, 1, 0),
     LIST_PARTITION_REASSIGNMENTS(46, 0, 0, 0),
     OFFSET_DELETE(47, 0, 0, Api.NEVER),
+    DESCRIBE_CLIENT_QUOTAS(48, 0, 1, 1),
+    ALTER_CLIENT_QUOTAS(49, 0, 1, 1),
+    DESCRIBE_USER_SCRAM_CREDENTIALS(50, 0, 0, 0),
+    ALTER_USER_SCRAM_CREDENTIALS(51, 0, 0, 0),
     DESCRIBE_QUORUM(55, 0, 2, 0),
     UPDATE_FEATURES(57, 0, 2, 0),
     DESCRIBE_CLUSTER(60, 0, 2, 0),
@@ -170,6 +184,11 @@ public enum Api {
         return (short) (version >= flexibleFrom && this != API_VERSIONS ? 1 : 0);
     }
 
+    /** Whether a client may call it before it is known; no quota counts those. */
+    boolean precedesLogin() {
+        return this == API_VERSIONS || this == SASL_HANDSHAKE || this == SASL_AUTHENTICATE;
+    }
+
     /** An empty request, to be read into. */
     ApiMessage newRequest() {
         return switch (this) {
@@ -198,6 +217,9 @@ public enum Api {
             case END_TXN -> new EndTxnRequestData();
             case WRITE_TXN_MARKERS -> new WriteTxnMarkersRequestData();
             case TXN_OFFSET_COMMIT -> new TxnOffsetCommitRequestData();
+            case DESCRIBE_ACLS -> new DescribeAclsRequestData();
+            case CREATE_ACLS -> new CreateAclsRequestData();
+            case DELETE_ACLS -> new DeleteAclsRequestData();
             case DESCRIBE_CONFIGS -> new DescribeConfigsRequestData();
             case ALTER_CONFIGS -> new AlterConfigsRequestData();
             case ALTER_REPLICA_LOG_DIRS -> new AlterReplicaLogDirsRequestData();
@@ -210,6 +232,10 @@ public enum Api {
             case ALTER_PARTITION_REASSIGNMENTS -> new AlterPartitionReassignmentsRequestData();
             case LIST_PARTITION_REASSIGNMENTS -> new ListPartitionReassignmentsRequestData();
             case OFFSET_DELETE -> new OffsetDeleteRequestData();
+            case DESCRIBE_CLIENT_QUOTAS -> new DescribeClientQuotasRequestData();
+            case ALTER_CLIENT_QUOTAS -> new AlterClientQuotasRequestData();
+            case DESCRIBE_USER_SCRAM_CREDENTIALS -> new DescribeUserScramCredentialsRequestData();
+            case ALTER_USER_SCRAM_CREDENTIALS -> new AlterUserScramCredentialsRequestData();
             case DESCRIBE_QUORUM -> new DescribeQuorumRequestData();
             case UPDATE_FEATURES -> new UpdateFeaturesRequestData();
             case DESCRIBE_CLUSTER -> new DescribeClusterRequestData();

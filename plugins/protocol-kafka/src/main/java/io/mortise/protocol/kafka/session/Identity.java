@@ -4,6 +4,8 @@
 package io.mortise.protocol.kafka.session;
 
 import io.mortise.protocol.kafka.codec.MalformedRequestException;
+import io.mortise.protocol.kafka.sasl.SaslClient;
+import io.mortise.protocol.kafka.sasl.SaslExchange;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Admission;
@@ -17,36 +19,48 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
- * Who a connection acts for. A client that shows no credentials before its first real request is
- * offered to the authenticators as an anonymous one.
+ * Who a connection acts for. A client that does not begin SASL before its first real request is the
+ * user that its certificate names, or else is offered to the authenticators as an anonymous one.
  */
 public final class Identity {
-    /** What came of a token. */
+    /** What came of a SASL message. */
     @FunctionalInterface
     public interface Outcome {
-        /** Null: accepted. */
-        void completed(@Nullable Refusal refusal);
+        /**
+         * @param answer for the client
+         * @param refusal null if it is let in, or has to go on
+         */
+        void completed(byte[] answer, @Nullable Refusal refusal);
     }
 
+    private static final Logger LOG = LoggerFactory.getLogger("io.mortise.connections");
+
+    private final LoginRules logins;
     private final Security security;
     private final InetSocketAddress remote;
     private final String host;
     private @Nullable Principal principal;
     private long lifeMillis;
     private @Nullable Future<?> expiry;
-    private boolean mechanismChosen;
+    private @Nullable SaslExchange exchange;
     private boolean rawToken;
 
     /** Of a new connection: unknown yet. */
-    public Identity(Security security, InetSocketAddress remote) {
-        this.security = security;
+    public Identity(LoginRules logins, InetSocketAddress remote) {
+        this.logins = logins;
+        this.security = logins.security();
         this.remote = remote;
         this.host = remote.getAddress() == null ? "" : remote.getAddress().getHostAddress();
     }
@@ -61,7 +75,7 @@ public final class Identity {
      * newer one before that (KIP-368).
      */
     public long lifeMillis() {
-        return lifeMillis;
+        return exchange == null ? lifeMillis : 0;
     }
 
     @Nullable Principal principalIfKnown() {
@@ -98,15 +112,27 @@ public final class Identity {
         security.refused(principal(), host, operation, type, name);
     }
 
-    /** SASL/PLAIN was agreed on. */
-    public void chooseMechanism(boolean rawTokenFollows) {
-        mechanismChosen = true;
-        rawToken = rawTokenFollows;
+    /** The names of the SASL mechanisms that it may choose. */
+    public List<String> mechanisms() {
+        return logins.mechanisms().offered();
     }
 
-    /** Whether a token may come now. */
+    /** Begins SASL; false if that mechanism is not offered. */
+    public boolean chooseMechanism(
+            KafkaConnection connection, String mechanism, boolean rawTokensFollow) {
+        var client = new SaslClient(security, remote, gone(connection), connection.loop());
+        exchange = logins.mechanisms().begin(mechanism, client);
+        rawToken = exchange != null && rawTokensFollow;
+        return exchange != null;
+    }
+
+    private static BooleanSupplier gone(KafkaConnection connection) {
+        return () -> !connection.connection().channel().isActive();
+    }
+
+    /** Whether a SASL message may come now. */
     public boolean mechanismChosen() {
-        return mechanismChosen;
+        return exchange != null;
     }
 
     boolean expectsRawToken() {
@@ -114,37 +140,68 @@ public final class Identity {
     }
 
     boolean mayCall(Api api) {
-        return principal != null
-                || api == Api.API_VERSIONS
-                || api == Api.SASL_HANDSHAKE
-                || api == Api.SASL_AUTHENTICATE;
+        return principal != null || api.precedesLogin();
     }
 
-    /** A request before any authentication: an anonymous client, if the authenticators take one. */
+    /** A request before any authentication. */
     void onFirstCall(KafkaConnection connection, short apiKey) {
-        if (mechanismChosen) {
+        if (exchange != null) {
             throw new MalformedRequestException(
                     "API key " + apiKey + " in the middle of authentication");
         }
-        authenticate(
-                connection,
-                new Credentials(null, null, "", "kafka", remote),
-                refusal -> {
-                    if (refusal != null) {
-                        connection.fail("not authenticated: " + refusal.message());
+        connection.stall();
+        X509Certificate certificate = connection.connection().certificate();
+        String user = certificate == null ? null : logins.user(certificate);
+        if (user == null) {
+            asAnonymous(connection);
+            return;
+        }
+        security.identify(
+                user,
+                connection.loop(),
+                (admission, _) -> {
+                    if (admission == null) {
+                        LOG.debug(
+                                "kafka client at {}: there is no user '{}' for its certificate",
+                                remote,
+                                user);
+                        asAnonymous(connection);
+                    } else {
+                        withoutSasl(connection, admission, null);
                     }
                 });
     }
 
-    /** Handshake version 0: the token comes as a frame without header, an empty frame says yes. */
+    private void asAnonymous(KafkaConnection connection) {
+        security.authenticate(
+                new Credentials(null, null, "", "kafka", remote),
+                gone(connection),
+                connection.loop(),
+                (admission, refusal) -> withoutSasl(connection, admission, refusal));
+    }
+
+    private void withoutSasl(
+            KafkaConnection connection, @Nullable Admission admission, @Nullable Refusal refusal) {
+        if (connection.closed()) {
+            return;
+        }
+        Refusal why = admission == null ? refusal : admitted(connection, admission);
+        if (why == null) {
+            connection.resume();
+        } else {
+            connection.fail("not authenticated: " + why.message());
+        }
+    }
+
+    /** Handshake version 0: messages and answers are frames without a header. */
     void onRawToken(KafkaConnection connection, ByteBuf frame) {
-        rawToken = false;
         authenticate(
                 connection,
                 ByteBufUtil.getBytes(frame),
-                refusal -> {
+                (answer, refusal) -> {
                     if (refusal == null) {
-                        connection.writeRaw(connection.allocator().buffer(4).writeInt(0));
+                        ByteBuf raw = connection.allocator().buffer(Integer.BYTES + answer.length);
+                        connection.writeRaw(raw.writeInt(answer.length).writeBytes(answer));
                     } else {
                         connection.fail("authentication failed: " + refusal.message());
                     }
@@ -152,35 +209,54 @@ public final class Identity {
     }
 
     /**
-     * Judges a PLAIN token (RFC 4616). Nothing else of the connection is handled meanwhile. Event
-     * loop.
+     * Takes a message of the chosen mechanism. Nothing else of the connection is handled meanwhile,
+     * nor after a refusal: the caller ends it. Event loop.
      *
-     * @param outcome told once, on the loop
+     * @param outcome told once, on the loop, unless the connection has ended
      */
-    public void authenticate(KafkaConnection connection, byte[] token, Outcome outcome) {
-        PlainToken plain = PlainToken.parse(token);
-        authenticate(
-                connection,
-                new Credentials(plain.username(), plain.password(), "", "kafka", remote),
-                outcome);
+    public void authenticate(KafkaConnection connection, byte[] message, Outcome outcome) {
+        connection.stall();
+        Objects.requireNonNull(exchange).respond(message, new Step(connection, outcome));
     }
 
-    private void authenticate(
-            KafkaConnection connection, Credentials credentials, Outcome outcome) {
-        connection.stall();
-        security.authenticate(
-                credentials,
-                () -> !connection.connection().channel().isActive(),
-                connection.loop(),
-                (admission, refusal) -> {
-                    if (connection.closed()) {
-                        return;
-                    }
-                    mechanismChosen = false;
-                    outcome.completed(
-                            admission == null ? refusal : admitted(connection, admission));
-                    connection.resume();
-                });
+    /** What follows one SASL message. */
+    private final class Step implements SaslExchange.Next {
+        private final KafkaConnection connection;
+        private final Outcome outcome;
+
+        Step(KafkaConnection connection, Outcome outcome) {
+            this.connection = connection;
+            this.outcome = outcome;
+        }
+
+        @Override
+        public void challenge(byte[] challenge) {
+            outcome.completed(challenge, null);
+            connection.loop().execute(connection::resume); // not within the request that is read
+        }
+
+        @Override
+        public void accepted(Admission admission, byte[] last) {
+            if (connection.closed()) {
+                return;
+            }
+            Refusal refusal = admitted(connection, logins.limited(admission));
+            if (refusal != null) {
+                refused(refusal);
+                return;
+            }
+            exchange = null;
+            rawToken = false;
+            outcome.completed(last, null);
+            connection.resume();
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            if (!connection.closed()) {
+                outcome.completed(new byte[0], refusal);
+            }
+        }
     }
 
     /** Takes a first credential, or a newer one of the same user. */

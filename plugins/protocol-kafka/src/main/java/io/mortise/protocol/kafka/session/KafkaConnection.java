@@ -7,8 +7,10 @@ import io.mortise.protocol.kafka.codec.ByteBufReadable;
 import io.mortise.protocol.kafka.codec.MalformedRequestException;
 import io.mortise.protocol.kafka.codec.RequestHeader;
 import io.mortise.protocol.kafka.codec.ResponseFrame;
+import io.mortise.protocol.kafka.quota.ClientQuotas;
 import io.mortise.spi.protocol.ConnectedClient;
 import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -52,6 +54,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private final ApiTable apis;
     private final Identity identity;
     private final Traffic traffic;
+    private final Throttle throttle;
     private final ClientNotes notes = new ClientNotes();
     private final Deque<ByteBuf> backlog = new ArrayDeque<>();
     private final Deque<Request<?>> waiting = new ArrayDeque<>();
@@ -66,11 +69,17 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
 
     /** Of an accepted connection. */
     public KafkaConnection(
-            Connection connection, ApiTable apis, Identity identity, Traffic traffic) {
+            Connection connection,
+            ApiTable apis,
+            Identity identity,
+            Traffic traffic,
+            ClientQuotas quotas,
+            Clock clock) {
         this.connection = connection;
         this.apis = apis;
         this.identity = identity;
         this.traffic = traffic;
+        this.throttle = new Throttle(quotas, clock, this);
     }
 
     /** Who the client is. */
@@ -172,8 +181,16 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
 
     /** Ends the connection if it acts for one of {@code principals}. Event loop. */
     public void revoke(Set<Principal> principals) {
-        if (identity.isOneOf(principals)) {
-            fail("its user was removed or has another password");
+        if (!identity.isOneOf(principals)) {
+            return;
+        }
+        String why = "its user was removed or has another password";
+        short changingUsers = Api.ALTER_USER_SCRAM_CREDENTIALS.key();
+        if (waiting.stream().anyMatch(it -> it.header().apiKey() == changingUsers)) {
+            closing(why);
+            drain(); // who changes their own password learns that it is done
+        } else {
+            fail(why);
         }
     }
 
@@ -219,7 +236,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             if (entry.api() != Api.PRODUCE) {
                 request.releaseFrame(); // only record bytes are views of it
             }
-            entry.handler().handle(request);
+            throttle.handle(entry, request);
         } catch (MalformedRequestException e) {
             fail(e.getMessage());
         } catch (RuntimeException e) {
@@ -369,6 +386,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         closing("the client ended it");
         closed = true;
         identity.forgetExpiry();
+        throttle.close();
         waiting.forEach(Request::cancel);
         waiting.clear();
         backlog.forEach(ByteBuf::release);

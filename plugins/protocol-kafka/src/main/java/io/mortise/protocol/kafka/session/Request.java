@@ -33,6 +33,7 @@ public final class Request<Q extends ApiMessage> {
     private @Nullable Runnable cancellation;
     private @Nullable ResponseFrame response;
     private @Nullable Function<ApiMessage, CompletionStage<Void>> beforeAnswer;
+    private @Nullable Throttle throttle;
     private boolean answered;
 
     Request(KafkaConnection connection, Api api, RequestHeader header, Q message, ByteBuf frame) {
@@ -128,7 +129,15 @@ public final class Request<Q extends ApiMessage> {
         cancellation = action;
     }
 
+    /** Its client has quotas. */
+    void throttleBy(Throttle quotas) {
+        throttle = quotas;
+    }
+
     private void encode(ApiMessage body) {
+        if (throttle != null) {
+            throttle.answering(body, header.apiVersion());
+        }
         answer(
                 ResponseFrame.encode(
                         connection.allocator(),

@@ -19,6 +19,7 @@ import io.mortise.spi.queue.Queues;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.AccessControl;
+import io.mortise.spi.testing.MemoryAccessControl;
 import io.mortise.spi.testing.MemoryDefinitions;
 import io.mortise.spi.testing.TestMetrics;
 import io.netty.bootstrap.ServerBootstrap;
@@ -28,6 +29,9 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.Node;
 
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -46,6 +50,7 @@ public final class FakeBroker implements Broker, ProtocolContext, AutoCloseable 
     private final FakeTopics topics = new FakeTopics();
     private final Definitions definitions = new MemoryDefinitions();
     private final FakeSecurity security = new FakeSecurity();
+    private final AccessControl access = new MemoryAccessControl();
     private final EventLoopGroup loops =
             new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2);
@@ -144,7 +149,7 @@ public final class FakeBroker implements Broker, ProtocolContext, AutoCloseable 
 
     @Override
     public AccessControl accessControl() {
-        throw new UnsupportedOperationException("Kafka changes no rules yet");
+        return access;
     }
 
     @Override

@@ -1,7 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.mortise.protocol.kafka.session;
+package io.mortise.protocol.kafka.sasl;
 
 import io.mortise.protocol.kafka.codec.MalformedRequestException;
 

@@ -1,0 +1,91 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.handler;
+
+import io.mortise.protocol.kafka.session.Identity;
+import io.mortise.protocol.kafka.session.Request;
+import io.mortise.protocol.kafka.session.RequestHandler;
+import io.mortise.spi.security.AccessRule;
+
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
+import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsMatchingAcl;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.DeleteAclsResponse;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Removes the rules that are ACLs and match a filter, all in one change. On no event loop. */
+record DeleteAclsHandler(SecurityAdministration security)
+        implements RequestHandler<DeleteAclsRequestData> {
+    @Override
+    public void handle(Request<DeleteAclsRequestData> request) {
+        Identity client = request.connection().identity();
+        List<DeleteAclsFilter> filters = request.message().filters();
+        List<AccessRule> rules = security.rules(client);
+        ApiError denied = security.change(client, rules);
+        ApiError ofAll = denied.isFailure() ? denied : Acls.fault(filters.size());
+        Map<AccessRule, AclBinding> left = Acls.of(ofAll.isFailure() ? List.of() : rules);
+        List<AccessRule> removed = new ArrayList<>();
+        var response = new DeleteAclsResponseData();
+        for (DeleteAclsFilter asked : filters) {
+            AclBindingFilter filter = filter(asked);
+            ApiError error = ofAll.isFailure() ? ofAll : Acls.fault(filter);
+            response.filterResults()
+                    .add(
+                            new DeleteAclsFilterResult()
+                                    .setErrorCode(error.error().code())
+                                    .setErrorMessage(error.message())
+                                    .setMatchingAcls(
+                                            error.isFailure()
+                                                    ? List.of()
+                                                    : take(filter, left, removed)));
+        }
+        Completions changes = new Completions();
+        if (!removed.isEmpty()) {
+            changes.add(
+                    security.access().change(removed, List.of()),
+                    (error, message) ->
+                            response.filterResults().stream()
+                                    .filter(it -> !it.matchingAcls().isEmpty())
+                                    .forEach(
+                                            it ->
+                                                    it.setErrorCode(error.code())
+                                                            .setErrorMessage(message)
+                                                            .setMatchingAcls(List.of())));
+        }
+        changes.then(() -> request.respond(response));
+    }
+
+    /** An ACL is reported for the first filter that matches it, which bounds the answer. */
+    private static List<DeleteAclsMatchingAcl> take(
+            AclBindingFilter filter, Map<AccessRule, AclBinding> left, List<AccessRule> removed) {
+        List<DeleteAclsMatchingAcl> matching = new ArrayList<>();
+        for (var acls = left.entrySet().iterator(); acls.hasNext(); ) {
+            var acl = acls.next();
+            if (filter.matches(acl.getValue())) {
+                matching.add(DeleteAclsResponse.matchingAcl(acl.getValue(), ApiError.NONE));
+                removed.add(acl.getKey());
+                acls.remove();
+            }
+        }
+        return matching;
+    }
+
+    static AclBindingFilter filter(DeleteAclsFilter asked) {
+        return Acls.filter(
+                asked.resourceTypeFilter(),
+                asked.resourceNameFilter(),
+                asked.patternTypeFilter(),
+                asked.principalFilter(),
+                asked.hostFilter(),
+                asked.operation(),
+                asked.permissionType());
+    }
+}

@@ -1,0 +1,7 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+/** Client quotas (KIP-13, KIP-124): which there are, which hold for a client, and what it owes. */
+@NullMarked
+package io.mortise.protocol.kafka.quota;
+
+import org.jspecify.annotations.NullMarked;

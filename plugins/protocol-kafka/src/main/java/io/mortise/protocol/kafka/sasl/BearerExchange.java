@@ -1,0 +1,65 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.sasl;
+
+import io.mortise.spi.Refusal;
+import io.mortise.spi.security.Admission;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * OAUTHBEARER (RFC 7628): one message with a token. Extensions (KIP-342) are passed over. A bad
+ * token fails at once, without the RFC's error challenge, which some clients take for success.
+ */
+record BearerExchange(SaslClient client) implements SaslExchange {
+    private static final Pattern HEADER = Pattern.compile("[ny],(?:a=([^,]*))?,");
+    private static final Pattern AUTH = Pattern.compile("auth=(?i:Bearer) +(\\S+)");
+
+    /** Clients make such tokens, which end with a dot, unless they are told where to get one. */
+    private static final Refusal UNSIGNED =
+            SaslText.refusal("the token is no signed JSON Web Token");
+
+    @Override
+    public void respond(byte[] message, Next next) {
+        List<String> fields = List.of(SaslText.of(message).split("\u0001", -1));
+        Matcher header = HEADER.matcher(fields.getFirst());
+        Matcher auth =
+                fields.stream()
+                        .map(AUTH::matcher)
+                        .filter(Matcher::matches)
+                        .findFirst()
+                        .orElse(null);
+        if (!header.matches() || auth == null) {
+            next.refused(SaslText.malformed("the message of OAUTHBEARER"));
+            return;
+        }
+        String actsFor = SaslText.name(Objects.requireNonNullElse(header.group(1), ""));
+        String token = auth.group(1);
+        client.authenticate(
+                null,
+                token.getBytes(StandardCharsets.UTF_8),
+                (admission, refusal) -> {
+                    if (admission == null) {
+                        next.refused(
+                                token.endsWith(".") ? UNSIGNED : Objects.requireNonNull(refusal));
+                    } else {
+                        conclude(admission, actsFor, next);
+                    }
+                });
+    }
+
+    /** What no authenticator knows is let in as anonymous; that is for names, not for tokens. */
+    private static void conclude(Admission admission, String actsFor, Next next) {
+        if (admission.principal().anonymous()) {
+            next.refused(UNSIGNED);
+        } else if (!actsFor.isEmpty() && !actsFor.equals(admission.principal().name())) {
+            next.refused(SaslText.refusal("the token is not that of the authorization id"));
+        } else {
+            next.accepted(admission, new byte[0]);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.sasl;
+
+import java.util.Objects;
+
+/** PLAIN (RFC 4616): one message with name and password. */
+record PlainExchange(SaslClient client) implements SaslExchange {
+    @Override
+    public void respond(byte[] message, Next next) {
+        PlainToken token = PlainToken.parse(message);
+        client.authenticate(
+                token.username(),
+                token.password(),
+                (admission, refusal) -> {
+                    if (admission == null) {
+                        next.refused(Objects.requireNonNull(refusal));
+                    } else {
+                        next.accepted(admission, new byte[0]);
+                    }
+                });
+    }
+}

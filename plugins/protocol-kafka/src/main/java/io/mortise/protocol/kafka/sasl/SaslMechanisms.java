@@ -1,0 +1,55 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.sasl;
+
+import io.mortise.spi.security.ScramMechanism;
+import io.mortise.spi.security.Security;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** Which mechanisms are offered: that follows the authenticators that are started. Any thread. */
+public final class SaslMechanisms {
+    private static final String PLAIN = "PLAIN";
+    private static final String OAUTHBEARER = "OAUTHBEARER";
+
+    private final Security security;
+    private final RandomGenerator random;
+
+    /**
+     * @param random secure: it makes nonces
+     */
+    public SaslMechanisms(Security security, RandomGenerator random) {
+        this.security = security;
+        this.random = random;
+    }
+
+    /** Their names. */
+    public List<String> offered() {
+        List<String> names = new ArrayList<>(List.of(PLAIN));
+        if (security.acceptsProofs()) {
+            Stream.of(ScramMechanism.values()).forEach(it -> names.add(it.saslName()));
+        }
+        if (security.acceptsTokens()) {
+            names.add(OAUTHBEARER);
+        }
+        return names;
+    }
+
+    /** A new exchange, or null if that mechanism is not offered. */
+    public @Nullable SaslExchange begin(String name, SaslClient client) {
+        if (!offered().contains(name)) {
+            return null;
+        }
+        for (ScramMechanism mechanism : ScramMechanism.values()) {
+            if (mechanism.saslName().equals(name)) {
+                return new ScramExchange(client, mechanism, random);
+            }
+        }
+        return name.equals(PLAIN) ? new PlainExchange(client) : new BearerExchange(client);
+    }
+}

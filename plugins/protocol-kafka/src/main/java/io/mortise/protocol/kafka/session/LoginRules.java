@@ -1,0 +1,74 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.session;
+
+import io.mortise.protocol.kafka.sasl.SaslMechanisms;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.security.Admission;
+import io.mortise.spi.security.Security;
+
+import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+
+/** How the clients of a started plugin log in. Immutable. */
+public final class LoginRules {
+    private static final String MAX_REAUTH = "connections.max.reauth.ms";
+    private static final String MAPPING_RULES = "ssl.principal.mapping.rules";
+
+    private final Security security;
+    private final SaslMechanisms mechanisms;
+    private final long maxSessionMillis;
+    private final SslPrincipalMapper subjects;
+
+    /**
+     * Reads the plugin's settings.
+     *
+     * @throws RefusedException one of them is wrong
+     */
+    public LoginRules(ProtocolContext context) {
+        this.security = context.broker().security();
+        this.mechanisms = new SaslMechanisms(security, context.random());
+        long reauth = context.config().integer(MAX_REAUTH);
+        if (reauth < 0) {
+            throw invalid(MAX_REAUTH + " is " + reauth + "; allowed are 0 (never) and more");
+        }
+        this.maxSessionMillis = reauth == 0 ? Admission.UNLIMITED : reauth;
+        try {
+            this.subjects = SslPrincipalMapper.fromRules(context.config().text(MAPPING_RULES));
+        } catch (IllegalArgumentException e) {
+            throw invalid(MAPPING_RULES + ": " + e.getMessage());
+        }
+    }
+
+    private static RefusedException invalid(String why) {
+        return new RefusedException(Reason.INVALID_CONFIG, "plugins.protocol-kafka." + why);
+    }
+
+    Security security() {
+        return security;
+    }
+
+    SaslMechanisms mechanisms() {
+        return mechanisms;
+    }
+
+    /** A login by SASL, cut to the longest session. */
+    Admission limited(Admission admission) {
+        return new Admission(
+                admission.principal(), Math.min(admission.lifeMillis(), maxSessionMillis));
+    }
+
+    /** The user that a certificate names; null if no mapping rule matches its subject. */
+    @Nullable String user(X509Certificate certificate) {
+        try {
+            return subjects.getName(certificate.getSubjectX500Principal().getName());
+        } catch (IOException noMatchingRule) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,176 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.session;
+
+import io.mortise.protocol.kafka.quota.Allowance;
+import io.mortise.protocol.kafka.quota.ClientQuotas;
+import io.mortise.protocol.kafka.quota.QuotaKind;
+import io.mortise.protocol.kafka.quota.ThrottleTimes;
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.security.Principal;
+import io.netty.util.concurrent.Future;
+
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Holds one connection to its quotas (KIP-219): the request that exceeds one is served, its answer
+ * says for how long the client has to pause, and no further request is started until then. Without
+ * a quota a request costs one volatile read. Event loop.
+ */
+final class Throttle {
+    /** As in Kafka, so that one long pause of the JVM mutes nobody for minutes. */
+    private static final long MAX_PAUSE_FOR_TIME_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A muted connection does not notice that its client has gone. The debt stays. */
+    private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private final ClientQuotas quotas;
+    private final Clock clock;
+    private final KafkaConnection connection;
+
+    private long version = -1;
+    private Principal principal = Principal.ANONYMOUS;
+    private String clientId = "";
+    private @Nullable Allowance produced;
+    private @Nullable Allowance fetched;
+    private @Nullable Allowance time;
+
+    private boolean working;
+    private long workingSinceNanos;
+    private long mutedUntilNanos;
+    private @Nullable Future<?> unmuting;
+    private @Nullable Registration watching;
+
+    Throttle(ClientQuotas quotas, Clock clock, KafkaConnection connection) {
+        this.quotas = quotas;
+        this.clock = clock;
+        this.connection = connection;
+    }
+
+    /** Has a request handled, and counts what it costs. */
+    void handle(ApiTable.Entry entry, Request<ApiMessage> request) {
+        if (entry.api().precedesLogin() || !applies(request.header().clientId())) {
+            entry.handler().handle(request);
+            return;
+        }
+        request.throttleBy(this);
+        workingSinceNanos = clock.nanoTime();
+        working = true;
+        if (entry.api() == Api.PRODUCE) {
+            use(produced, request.frameBytes(), MAX_PAUSE_NANOS);
+        } else if (fetched != null) {
+            shorten(request.message(), (int) fetched.quota());
+        }
+        entry.handler().handle(request);
+        countWork();
+        working = false;
+    }
+
+    private boolean applies(String id) {
+        Principal who = connection.identity().principal();
+        if (version != quotas.version() || !clientId.equals(id) || !principal.equals(who)) {
+            principal = who;
+            clientId = id;
+            lookUp();
+        }
+        return produced != null || fetched != null || time != null;
+    }
+
+    private void lookUp() {
+        version = quotas.version();
+        produced = quotas.allowance(QuotaKind.PRODUCER_BYTE_RATE, principal, clientId);
+        fetched = quotas.allowance(QuotaKind.CONSUMER_BYTE_RATE, principal, clientId);
+        time = quotas.allowance(QuotaKind.REQUEST_PERCENTAGE, principal, clientId);
+    }
+
+    /** A fetch gets a second's worth, and always one batch: short pauses instead of a long one. */
+    private static void shorten(ApiMessage request, int bytes) {
+        if (request instanceof FetchRequestData it) {
+            it.setMaxBytes(Math.min(it.maxBytes(), bytes))
+                    .setMinBytes(Math.min(it.minBytes(), bytes));
+        } else if (request instanceof ShareFetchRequestData it) {
+            it.setMaxBytes(Math.min(it.maxBytes(), bytes))
+                    .setMinBytes(Math.min(it.minBytes(), bytes));
+        }
+    }
+
+    /** Counts an answer that is about to be encoded, and puts into it how long the pause lasts. */
+    void answering(ApiMessage response, short apiVersion) {
+        if (fetched != null
+                && (response instanceof FetchResponseData
+                        || response instanceof ShareFetchResponseData)) {
+            use(
+                    fetched,
+                    response.size(new ObjectSerializationCache(), apiVersion),
+                    MAX_PAUSE_NANOS);
+        }
+        countWork();
+        long left = unmuting == null ? 0 : mutedUntilNanos - clock.nanoTime();
+        if (left > 0) {
+            ThrottleTimes.set(response, apiVersion, (int) Math.ceilDiv(left, 1_000_000));
+        }
+    }
+
+    private void countWork() {
+        if (working && time != null) {
+            long now = clock.nanoTime();
+            use(time, now - workingSinceNanos, MAX_PAUSE_FOR_TIME_NANOS);
+            workingSinceNanos = now;
+        }
+    }
+
+    private void use(@Nullable Allowance allowance, long amount, long maxPauseNanos) {
+        if (allowance == null || connection.closed()) {
+            return;
+        }
+        long now = clock.nanoTime();
+        long pause = Math.min(allowance.use(amount, now), maxPauseNanos);
+        if (pause == 0 || (unmuting != null && now + pause - mutedUntilNanos <= 0)) {
+            return;
+        }
+        if (unmuting == null) {
+            connection.stall();
+            connection.traffic().throttled().add(1);
+            watching = quotas.onChange(() -> connection.execute(this::reconsider));
+        } else {
+            unmuting.cancel(false);
+        }
+        mutedUntilNanos = now + pause;
+        unmuting = connection.loop().schedule(this::unmute, pause, TimeUnit.NANOSECONDS);
+    }
+
+    /** A pause ends with the quota that it was for. */
+    private void reconsider() {
+        if (unmuting != null) {
+            close();
+            lookUp();
+            use(produced, 0, MAX_PAUSE_NANOS);
+            use(fetched, 0, MAX_PAUSE_NANOS);
+            connection.resume();
+        }
+    }
+
+    private void unmute() {
+        close();
+        connection.resume();
+    }
+
+    /** Forgets the pause, without reading on. */
+    void close() {
+        if (unmuting != null) {
+            unmuting.cancel(false);
+            Objects.requireNonNull(watching).close();
+            unmuting = null;
+        }
+    }
+}

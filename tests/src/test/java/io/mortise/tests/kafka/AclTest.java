@@ -1,0 +1,221 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+
+import io.mortise.spi.admin.Administration;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.tools.AclCommand;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Kafka's ACLs are the broker's rules. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(180)
+class AclTest {
+    private SecuredBroker broker;
+    private AdminTool acls;
+    private Admin root;
+
+    @BeforeAll
+    void start(@TempDir Path data) throws Exception {
+        broker = new SecuredBroker(data, "", "protocol-mqtt");
+        acls = broker.tool(AclCommand::main, "root");
+        root = broker.admin("root");
+        root.createTopics(
+                        List.of(
+                                new NewTopic("plant", 1, (short) 1),
+                                new NewTopic("office", 1, (short) 1)))
+                .all()
+                .get();
+    }
+
+    @AfterAll
+    void stop() {
+        root.close();
+        broker.close();
+    }
+
+    @Test
+    void anAclHoldsForMqttAndIsShownAsARule() throws Exception {
+        broker.user("ann");
+        Mqtt5BlockingClient ann =
+                Mqtt5Client.builder()
+                        .serverHost("127.0.0.1")
+                        .serverPort(broker.port("mqtt"))
+                        .buildBlocking();
+        ann.connectWith()
+                .simpleAuth()
+                .username("ann")
+                .password("ann-secret".getBytes(UTF_8))
+                .applySimpleAuth()
+                .send();
+        var publish = ann.publishWith().topic("plant/line1").qos(MqttQos.AT_LEAST_ONCE);
+        String acl =
+                " --allow-principal User:ann --allow-host 127.0.0.1 --operation Write --topic pla"
+                        + " --resource-pattern-type prefixed";
+        assertThatThrownBy(publish::send).hasMessageContaining("PUBACK");
+
+        acls.run("--add" + acl);
+        publish.send();
+        assertThat(broker.call("GET /rules", "").toString().replace("\"", ""))
+                .contains(
+                        "effect:ALLOW,principal:User:ann,host:127.0.0.1,resource:TOPIC,patternType:PREFIX,pattern:pla,operation:WRITE");
+
+        acls.run("--remove --force" + acl);
+        assertThatThrownBy(publish::send).hasMessageContaining("PUBACK");
+        assertThat(broker.audit())
+                .contains("CreateAcls", "DeleteAcls", "acl User:ann", "'pattern':'pla'");
+        ann.disconnect();
+    }
+
+    @Test
+    void aRuleIsShownAsAnAclAndOneWithoutKafkasWordsIsLeftAlone() throws Exception {
+        broker.command("acl add --user bob --operation read office");
+        broker.command("acl add --user bob --operation read office/+/door");
+        broker.command("acl add --user bob --resource cluster --operation describe audit");
+        broker.command("acl add --user bob --resource queue jobs");
+
+        assertThat(acls.run("--list --principal User:bob"))
+                .contains(
+                        "name=office, patternType=LITERAL", "operation=READ, permissionType=ALLOW")
+                .doesNotContain("door", "audit", "jobs");
+        assertThat(root.deleteAcls(List.of(of("bob"), of("bob"))).all().get()).hasSize(1);
+        assertThat(broker.command("acl list").lines().filter(it -> it.contains("bob"))).hasSize(3);
+    }
+
+    @Test
+    void theToolsReadySetsComeBackAndAreFoundByMatch() throws Exception {
+        acls.run(
+                "--add --allow-principal User:cat --producer --topic * --transactional-id tx"
+                        + " --idempotent");
+        acls.run(
+                "--add --allow-principal User:cat --consumer --topic off --group g"
+                        + " --resource-pattern-type prefixed");
+        acls.run("--add --deny-principal User:cat --operation All --topic plant");
+
+        assertThat(root.describeAcls(of("cat")).values().get()).hasSize(10);
+        assertThat(
+                        acls.run(
+                                "--list --principal User:cat --topic office --resource-pattern-type"
+                                        + " match"))
+                .contains("name=*", "name=off,")
+                .doesNotContain("plant", "name=tx");
+    }
+
+    @Test
+    void whatWouldHaveNoEffectIsRefused() {
+        String add = "--add --allow-principal User:dan ";
+
+        assertThat(acls.refused("--add --allow-principal Group:staff --operation Read --topic t"))
+                .contains("User:name");
+        assertThat(acls.refused(add + "--allow-host my.example --operation Read --topic t"))
+                .contains("matches nobody");
+        assertThat(acls.refused(add + "--operation CreateTokens --user-principal User:x"))
+                .contains("no effect");
+        assertThat(acls.refused(add + "--operation TwoPhaseCommit --transactional-id x"))
+                .contains("no effect");
+        assertThat(broker.command("acl list")).doesNotContain("dan");
+    }
+
+    @Test
+    void aDenialOfDescribeWinsAndAuthorizedOperationsAreKafkas() throws Exception {
+        broker.user("eve");
+        acls.run(
+                "--add --allow-principal User:eve --operation Read --operation AlterConfigs --topic"
+                        + " *");
+        acls.run("--add --deny-principal User:eve --operation Describe --topic office");
+        try (Admin eve = broker.admin("eve")) {
+            var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+
+            assertThat(eve.listTopics().names().get()).containsExactly("plant");
+            assertThat(
+                            eve.describeTopics(List.of("plant"), options)
+                                    .allTopicNames()
+                                    .get()
+                                    .get("plant")
+                                    .authorizedOperations())
+                    .containsExactlyInAnyOrder(
+                            AclOperation.READ,
+                            AclOperation.DESCRIBE,
+                            AclOperation.ALTER_CONFIGS,
+                            AclOperation.DESCRIBE_CONFIGS);
+        }
+        assertThat(
+                        root.describeCluster(
+                                        new DescribeClusterOptions()
+                                                .includeAuthorizedOperations(true))
+                                .authorizedOperations()
+                                .get())
+                .hasSize(7)
+                .doesNotContain(AclOperation.READ);
+    }
+
+    @Test
+    void aGroupsNameDoesNotCoverLongerOnes() throws Exception {
+        broker.user("fay");
+        acls.run("--add --allow-principal User:fay --operation Read --group team");
+        try (Admin fay = broker.admin("fay")) {
+            assertThat(fay.listConsumerGroupOffsets("team").all().get()).containsKey("team");
+            assertThatThrownBy(() -> fay.listConsumerGroupOffsets("team/other").all().get())
+                    .hasCauseInstanceOf(GroupAuthorizationException.class);
+        }
+    }
+
+    @Test
+    void aClientWithoutCredentialsAdministersOnlyWhereAnAclSaysSo(@TempDir Path data)
+            throws Exception {
+        try (var open = new KafkaBroker(data)) {
+            var tool = new AdminTool(AclCommand::main, open.bootstrap());
+            String anonymous = " --allow-principal User:ANONYMOUS --operation All --cluster";
+            tool.run("--add" + anonymous);
+            byte[] rule =
+                    "{\"principal\":\"User:ANONYMOUS\",\"resource\":\"all\",\"pattern\":\"*\"}"
+                            .getBytes(UTF_8);
+            open.broker()
+                    .administration()
+                    .handle(
+                            new Administration.Request(
+                                    "POST", "/api/v1/rules", Map.of(), "application/json", rule))
+                    .toCompletableFuture()
+                    .get();
+            tool.run("--remove --force" + anonymous);
+
+            assertThat(tool.run("--list")).contains("name=*");
+            assertThat(tool.refused("--add" + anonymous)).contains("by that name");
+        }
+    }
+
+    private static AclBindingFilter of(String user) {
+        return new AclBindingFilter(
+                ResourcePatternFilter.ANY,
+                new AccessControlEntryFilter(
+                        "User:" + user, null, AclOperation.ANY, AclPermissionType.ANY));
+    }
+}

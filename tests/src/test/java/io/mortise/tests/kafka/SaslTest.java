@@ -1,0 +1,465 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+
+import io.mortise.spi.testing.Await;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.DuplicateResourceException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.UnacceptableCredentialException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.Struct;
+import org.apache.kafka.common.security.oauthbearer.ClientJwtValidator;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Logging in by SCRAM, OAUTHBEARER and certificates, and administering users by their SCRAM keys.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(180)
+class SaslTest {
+    private static final String SHA_256 = "SCRAM-SHA-256";
+    private static final String SHA_512 = "SCRAM-SHA-512";
+    private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
+    private static final String ISSUER = "https://id.example";
+
+    private Path folder;
+    private ECKey signer;
+    private SecuredBroker broker;
+    private Admin root;
+    private ConfigsScript script;
+
+    @BeforeAll
+    void start(@TempDir Path files, @TempDir Path data) throws Exception {
+        folder = files;
+        script = new ConfigsScript();
+        signer = new ECKeyGenerator(Curve.P_256).generate();
+        Files.writeString(folder.resolve("jwks.json"), new JWKSet(signer).toString());
+        String certificate =
+                "openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj"
+                        + " /O=Plant/CN=%1$s -keyout %1$s.key -out %1$s.crt";
+        run(certificate.formatted("ca"));
+        for (String name : List.of("server", "PRESS", "stranger")) {
+            run(
+                    certificate.formatted(name)
+                            + " -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE -addext"
+                            + " subjectAltName=IP:127.0.0.1");
+        }
+        String config =
+                """
+                  auth-jwt: {keys: "%1$sjwks.json", issuer: "%2$s", audience: mortise, clockSkewSeconds: 0}
+                  protocol-kafka:
+                    connections.max.reauth.ms: 3600000
+                    ssl.principal.mapping.rules: "RULE:^CN=(.*),O=Plant$/$1/L,DEFAULT"
+                listeners:
+                  kafka-tls:
+                    protocol: kafka
+                    tls: {certificate: %3$s/server.crt, key: %3$s/server.key, clients: %3$s/ca.crt}
+                """
+                        .formatted(folder.toUri(), ISSUER, folder);
+        broker = new SecuredBroker(data, config, "auth-jwt");
+        root = Admin.create(broker.as(SHA_512, "root", "root-secret"));
+        root.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        script.close();
+        root.close();
+        broker.close();
+        System.clearProperty(ALLOWED_URLS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PLAIN", SHA_256, SHA_512})
+    void aUserOfTheBrokerHasEveryMechanism(String mechanism) throws Exception {
+        String name = "a=b," + mechanism;
+        broker.call("PUT /users/" + name, "{'password': 'pässword, =1', 'role': 'reader'}");
+
+        assertThat(topics(broker.as(mechanism, name, "pässword, =1"))).contains("t");
+        assertRefused(broker.as(mechanism, name, "guess"), "user name or password is wrong");
+        assertRefused(broker.as(mechanism, "nobody", "guess"), "user name or password is wrong");
+    }
+
+    /** Debian's librdkafka sends its nonce twice, for which Kafka 4 refuses it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"PLAIN", SHA_256, SHA_512})
+    void kcatLogsInWithAGeneratedSecret(String mechanism) throws Exception {
+        String secret =
+                broker.call("PUT /users/device", "{'generate': true, 'role': 'reader'}")
+                        .path("secret")
+                        .asText();
+        String login =
+                "-X security.protocol=SASL_PLAINTEXT -X sasl.username=device -X sasl.mechanism="
+                        + mechanism
+                        + " -X sasl.password="
+                        + secret;
+
+        assertThat(run("kcat -L -m 60 -b " + broker.bootstrap() + " " + login))
+                .contains("topic \"t\"");
+    }
+
+    @Test
+    void aUserOfKafkaConfigsIsAUserEverywhere() throws Exception {
+        AdminTool configs = broker.tool(script, "root");
+        String bob = " --entity-type users --entity-name bob";
+        configs.run(
+                "--alter --add-config"
+                    + " SCRAM-SHA-256=[iterations=8192,password=one],SCRAM-SHA-512=[password=two]"
+                        + bob);
+
+        assertThat(configs.run("--describe" + bob))
+                .contains("SCRAM-SHA-256=iterations=8192", "SCRAM-SHA-512=iterations=4096");
+        assertThat(broker.command("user list")).contains("bob");
+        assertThat(topics(broker.as(SHA_256, "bob", "one"))).isEmpty();
+        assertThat(topics(broker.as(SHA_512, "bob", "two"))).isEmpty();
+        assertThat(topics(broker.as("PLAIN", "bob", "one"))).isEmpty();
+        assertThat(broker.audit())
+                .contains(
+                        "user bob",
+                        "{'SCRAM-SHA-256':'8192 iterations','SCRAM-SHA-512':'4096 iterations'}");
+
+        configs.run("--alter --delete-config SCRAM-SHA-256" + bob);
+        assertRefused(broker.as("PLAIN", "bob", "one"), "wrong");
+        assertThat(configs.refused("--alter --delete-config SCRAM-SHA-256" + bob))
+                .contains("no keys for SCRAM-SHA-256");
+        configs.run("--alter --delete-config SCRAM-SHA-512" + bob);
+        assertThat(broker.command("user list")).doesNotContain("bob");
+    }
+
+    @Test
+    void aPasswordThatIsReplacedForOneMechanismWorksForNone() throws Exception {
+        broker.call("PUT /users/carol", "{'password': 'carol-secret', 'role': 'administrator'}");
+        assertThat(broker.command("user signing-secret carol")).contains("secret: ");
+        try (Admin carol = broker.admin("carol")) {
+            carol.alterUserScramCredentials(List.of(keys("carol", 4096, "newer"))).all().get();
+        }
+
+        assertThat(topics(broker.as(SHA_256, "carol", "newer"))).contains("t");
+        assertRefused(broker.as(SHA_512, "carol", "carol-secret"), "wrong");
+        assertRefused(broker.as("carol"), "wrong");
+        assertThat(broker.call("GET /users", "").toString()).contains("\"signs\":true");
+    }
+
+    @Test
+    void aHashOfAnEarlierReleaseWorksForPlainAlone() throws Exception {
+        String hash =
+                "pbkdf2-sha512$1000$MDEyMzQ1Njc4OWFiY2RlZg==$vgFvU7zWIDgDAUi7d8ayt+cfRiPWVVWfv8iQRsGZaZviWzsSNgWYXEE5PmvI/VELMsOmEbqLz0PKuePNjOk41A==";
+        broker.call("PUT /users/old", "{'credential': '" + hash + "', 'role': 'reader'}");
+
+        assertThat(topics(broker.as("PLAIN", "old", "secret"))).contains("t");
+        assertRefused(broker.as(SHA_512, "old", "secret"), "wrong");
+        assertThat(root.describeUserScramCredentials().users().get())
+                .contains("root")
+                .doesNotContain("old");
+    }
+
+    @Test
+    void badKeysAreRefusedUserByUser() throws Exception {
+        var results =
+                root.alterUserScramCredentials(
+                                List.of(
+                                        keys("few", 4095, "p"),
+                                        keys("with space", 4096, "p"),
+                                        keys("twice", 4096, "p"),
+                                        keys("twice", 4096, "q"),
+                                        keys("good", 4096, "p")))
+                        .values();
+
+        assertThatThrownBy(results.get("few")::get)
+                .hasCauseInstanceOf(UnacceptableCredentialException.class);
+        assertThatThrownBy(results.get("with space")::get)
+                .hasCauseInstanceOf(UnacceptableCredentialException.class);
+        assertThatThrownBy(results.get("twice")::get)
+                .hasCauseInstanceOf(DuplicateResourceException.class);
+        results.get("good").get();
+        assertThat(root.describeUserScramCredentials().users().get())
+                .contains("good")
+                .doesNotContain("few", "twice");
+    }
+
+    @Test
+    void kafkasAdministratorCannotBecomeTheBrokers() throws Exception {
+        broker.user("dave");
+        broker.command("acl add --user dave --resource cluster --operation alter kafka-cluster");
+        try (Admin dave = broker.admin("dave")) {
+            dave.alterUserScramCredentials(List.of(keys("app", 4096, "p"))).all().get();
+            assertThatThrownBy(
+                            () ->
+                                    dave.alterUserScramCredentials(List.of(keys("root", 4096, "p")))
+                                            .all()
+                                            .get())
+                    .hasCauseInstanceOf(ClusterAuthorizationException.class)
+                    .hasMessageContaining("rights beyond Kafka's");
+        }
+    }
+
+    private static UserScramCredentialAlteration keys(
+            String user, int iterations, String password) {
+        return new UserScramCredentialUpsertion(
+                user, new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, iterations), password);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "n,,n=root",
+                "p=tls-unique,,n=root,r=abc",
+                "n,a=other,n=root,r=abc",
+                "n,,m=must,n=root,r=abc",
+                "n,,n=root,r=abc,tokenauth=true",
+                "n,,n=root,r=abc|c=biws,r=abc,p=AAAA",
+                "n,,n=root,r=abc|c=eSws,r=NONCE,p=AAAA",
+                "n,,n=root,r=abc|c=biws,r=NONCE,p=?",
+                "n,,n=root,r=abc|c=biws,r=NONCE"
+            })
+    void aMalformedExchangeIsRefusedBeforeItsProofIsJudged(String messages) throws Exception {
+        try (var client = new SchemaClient(broker.port("kafka"), "")) {
+            client.call(ApiKeys.SASL_HANDSHAKE, 1, Map.of("mechanism", SHA_256));
+            String[] each = messages.split("\\|", -1);
+            Struct answer = client.authenticate(each[0]);
+            if (each.length > 1) {
+                String challenge = UTF_8.decode((ByteBuffer) answer.get("auth_bytes")).toString();
+                answer =
+                        client.authenticate(
+                                each[1].replace(
+                                        "NONCE", challenge.substring(2, challenge.indexOf(','))));
+            }
+
+            assertThat(answer.get("error_code"))
+                    .isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
+            assertThat((String) answer.get("error_message")).doesNotContain("password");
+            assertThat(client.ended()).isTrue();
+        }
+    }
+
+    @Test
+    void afterHandshakeZeroMessagesComeBare() throws Exception {
+        try (var client = new SchemaClient(broker.port("kafka"), "")) {
+            client.call(ApiKeys.SASL_HANDSHAKE, 0, Map.of("mechanism", SHA_256));
+            client.sendFrame("n,,n=root,r=abc".getBytes(UTF_8));
+            assertThat(new String(client.receiveFrame(), UTF_8))
+                    .startsWith("r=abc")
+                    .endsWith(",i=10000");
+            client.sendFrame("c=biws,r=abc,p=AAAA".getBytes(UTF_8));
+            assertThat(client.ended()).isTrue();
+        }
+    }
+
+    @Test
+    void aTokenNamesItsUser() throws Exception {
+        broker.command("acl add --user service --operation describe t");
+
+        assertThat(topics(bearer(token(signer, claims())))).containsExactly("t");
+        assertRefused(bearer(token(signer, claims().issuer("other"))), "another issuer");
+        assertRefused(bearer(token(signer, claims().audience("other"))), "another audience");
+        assertRefused(
+                bearer(token(new ECKeyGenerator(Curve.P_256).generate(), claims())),
+                "not signed by a known key");
+    }
+
+    @Test
+    void anUnsignedTokenIsRefused() throws Exception {
+        assertRefused(
+                broker.sasl(
+                        "OAUTHBEARER",
+                        "oauthbearer.OAuthBearerLoginModule required"
+                                + " unsecuredLoginStringClaim_sub=\"root\""),
+                "token");
+    }
+
+    @Test
+    void aSessionLastsAsLongAsItsTokenAndIsRenewedByTheSameUserOnly() throws Exception {
+        try (var client = new SchemaClient(broker.port("kafka"), "")) {
+            assertThat(lifetime(show(client, claims()))).isBetween(1L, 600_000L);
+            assertThat(lifetime(show(client, claims().expirationTime(in(7_200)))))
+                    .isEqualTo(3_600_000);
+            assertThat(show(client, claims().subject("root")).toString())
+                    .contains("for nobody else");
+            assertThat(client.ended()).isTrue();
+        }
+        try (var client = new SchemaClient(broker.port("kafka"), "")) {
+            assertThat(show(client, claims().expirationTime(in(-1))).toString())
+                    .contains("expired");
+        }
+    }
+
+    private static long lifetime(Struct answer) {
+        return (Long) answer.get("session_lifetime_ms");
+    }
+
+    private Struct show(SchemaClient client, JWTClaimsSet.Builder claims) throws Exception {
+        client.call(ApiKeys.SASL_HANDSHAKE, 1, Map.of("mechanism", "OAUTHBEARER"));
+        return client.authenticate("n,,\1auth=Bearer " + token(signer, claims) + "\1trace=x\1\1");
+    }
+
+    @Test
+    void kafkasClientLogsInAgainOnItsConnectionAndNoTokenIsOfferedUnasked(@TempDir Path data)
+            throws Exception {
+        try (var brief =
+                        new SecuredBroker(
+                                data, "  protocol-kafka: {connections.max.reauth.ms: 1000}");
+                Admin admin = Admin.create(brief.as(SHA_256, "root", "root-secret"));
+                var client = new SchemaClient(brief.port("kafka"), "")) {
+            while (SecuredBroker.metric(admin.metrics(), "successful-reauthentication-total")
+                    == 0) {
+                admin.listTopics().names().get();
+            }
+            Struct answer =
+                    client.call(ApiKeys.SASL_HANDSHAKE, 1, Map.of("mechanism", "OAUTHBEARER"));
+            assertThat(answer.get("error_code"))
+                    .isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM.code());
+            assertThat((Object[]) answer.get("mechanisms"))
+                    .containsExactly("PLAIN", SHA_256, SHA_512);
+        }
+    }
+
+    private static JWTClaimsSet.Builder claims() {
+        return new JWTClaimsSet.Builder()
+                .subject("service")
+                .issuer(ISSUER)
+                .audience("mortise")
+                .claim("scope", "kafka")
+                .expirationTime(in(600));
+    }
+
+    private static Date in(long seconds) {
+        return Date.from(Instant.now().plusSeconds(seconds));
+    }
+
+    private static String token(ECKey key, JWTClaimsSet.Builder claims) throws JOSEException {
+        var token = new SignedJWT(new JWSHeader(JWSAlgorithm.ES256), claims.build());
+        token.sign(new ECDSASigner(key));
+        return token.serialize();
+    }
+
+    /** Kafka's own handler, with the token in a file. */
+    private Map<String, Object> bearer(String token) throws IOException {
+        Path file = Files.writeString(Files.createTempFile(folder, "token", ""), token);
+        String url = file.toUri().toURL().toString();
+        System.setProperty(ALLOWED_URLS, url);
+        Map<String, Object> config =
+                broker.sasl("OAUTHBEARER", "oauthbearer.OAuthBearerLoginModule required");
+        config.put(
+                "sasl.login.callback.handler.class",
+                "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler");
+        config.put("sasl.oauthbearer.token.endpoint.url", url);
+        // The default one needs jose4j, which clients do not have.
+        config.put("sasl.oauthbearer.jwt.validator.class", ClientJwtValidator.class);
+        return config;
+    }
+
+    @Test
+    void aCertificateLogsInAsTheUserOfItsSubject() throws Exception {
+        broker.call("PUT /users/press", "{'generate': true, 'role': 'reader'}");
+        Map<String, Object> sasl = tls("stranger");
+        sasl.putAll(broker.as(SHA_256, "root", "root-secret"));
+        sasl.putAll(Map.of("security.protocol", "SASL_SSL", "bootstrap.servers", secure()));
+
+        assertThat(topics(tls("PRESS"))).contains("t");
+        assertThat(topics(sasl)).contains("t");
+        assertThat(
+                        run(
+                                "kcat -L -m 60 -b "
+                                        + secure()
+                                        + " -X security.protocol=SSL -X ssl.ca.location=ca.crt -X"
+                                        + " ssl.certificate.location=PRESS.crt -X"
+                                        + " ssl.key.location=PRESS.key -X"
+                                        + " ssl.endpoint.identification.algorithm=none"))
+                .contains("topic \"t\"");
+        try (Admin stranger = Admin.create(tls("stranger"))) {
+            KafkaFuture<Set<String>> names = stranger.listTopics().names();
+            Await.until(
+                    "it is closed",
+                    () -> SecuredBroker.metric(stranger.metrics(), "connection-close-total") > 0);
+            assertThat(names.isDone()).isFalse();
+            stranger.close(Duration.ZERO);
+        }
+    }
+
+    private String secure() {
+        return "127.0.0.1:" + broker.port("kafka-tls");
+    }
+
+    private Map<String, Object> tls(String name) throws IOException {
+        return new HashMap<>(
+                Map.of(
+                        "bootstrap.servers", secure(),
+                        "security.protocol", "SSL",
+                        "ssl.truststore.type", "PEM",
+                        "ssl.truststore.certificates", Files.readString(folder.resolve("ca.crt")),
+                        "ssl.keystore.type", "PEM",
+                        "ssl.keystore.certificate.chain",
+                                Files.readString(folder.resolve(name + ".crt")),
+                        "ssl.keystore.key", Files.readString(folder.resolve(name + ".key"))));
+    }
+
+    private static Set<String> topics(Map<String, Object> login) throws Exception {
+        try (Admin admin = Admin.create(login)) {
+            return admin.listTopics().names().get();
+        }
+    }
+
+    private static void assertRefused(Map<String, Object> login, String why) {
+        assertThatThrownBy(() -> topics(login))
+                .hasCauseInstanceOf(SaslAuthenticationException.class)
+                .hasMessageContaining(why);
+    }
+
+    /** What a program prints that ends well. */
+    private String run(String line) throws Exception {
+        Process process =
+                new ProcessBuilder(line.split(" "))
+                        .directory(folder.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(printed).isZero();
+        return printed;
+    }
+}

@@ -39,6 +39,7 @@ listeners:
   amqps: {enabled: false, port: 5671, protocol: amqp, tlsSecret: ""}
   amqp-management: {enabled: false, port: 15672}
   rocketmq: {enabled: false, port: 9876}
+  rocketmq-grpc: {enabled: false, port: 8081}
   admin: {enabled: true, port: 8080}
 
 # Addresses of the pod that listeners bind; ["::"] in a cluster with IPv6.

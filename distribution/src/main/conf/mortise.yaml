@@ -54,6 +54,9 @@ listeners:
 #  rocketmq:                         # name server and broker in one
 #    bind: [127.0.0.1, "::1"]
 #    port: 9876                      # without this line, a free one if 9876 is taken
+#  rocketmq-grpc:                    # for RocketMQ's 5.x clients
+#    bind: [127.0.0.1, "::1"]
+#    port: 8081                      # without this line, a free one if 8081 is taken
 #  kafka-connect:                    # Kafka Connect's REST API, once the plugin connector-kafka-connect is installed
 #    bind: [127.0.0.1, "::1"]
 #    port: 8083

@@ -56,7 +56,12 @@ record Room(String folder, String root, List<String> mayUse) {
                 plugin("amqp-management", "protocol.amqp", NETTY, JACKSON, CONNECTIONS),
                 plugin("protocol-amqp", "protocol.amqp", NETTY, CONNECTIONS),
                 plugin("protocol-kafka", "protocol.kafka", NETTY, KAFKA, "com.yammer.metrics."),
-                plugin("protocol-rocketmq", "protocol.rocketmq", NETTY, CONNECTIONS),
+                plugin(
+                        "protocol-rocketmq",
+                        "protocol.rocketmq",
+                        NETTY,
+                        CONNECTIONS,
+                        "com.google.protobuf."),
                 plugin("storage-segment", "storage.segment"),
                 plugin("storage-memory", "storage.memory"),
                 plugin("storage-rocksdb", "storage.rocksdb", "org.rocksdb."),

@@ -32,14 +32,24 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
     /** Of the plugins that are shipped, for {@link #check}: only a started one tells its own. */
     private static final Map<String, Integer> USUAL_PORTS =
             Map.of(
-                    "mqtt", 1883,
-                    "kafka", 9092,
-                    "amqp", 5672,
-                    "rocketmq", 9876,
-                    "amqp-management", 15_672,
-                    "amqp-prometheus", 15_692,
-                    "kafka-connect", 8083,
-                    "admin", 8080);
+                    "mqtt",
+                    1883,
+                    "kafka",
+                    9092,
+                    "amqp",
+                    5672,
+                    "rocketmq",
+                    9876,
+                    "rocketmq-grpc",
+                    8081,
+                    "amqp-management",
+                    15_672,
+                    "amqp-prometheus",
+                    15_692,
+                    "kafka-connect",
+                    8083,
+                    "admin",
+                    8080);
 
     /** By name: first the one that is named as the protocol, then those that name it. */
     Map<String, ListenerSettings> of(String protocol) {
@@ -122,9 +132,18 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
     }
 
     private int port(ListenerConfig listener) {
-        int usual = options.ephemeral() ? 0 : -1;
+        int usual = options.ephemeral() || yields(listener) ? 0 : -1;
         return options.ports()
                 .getOrDefault(listener.name(), listener.port() == 0 ? usual : listener.port());
+    }
+
+    /** RocketMQ's listeners came later than configurations that give their ports to others. */
+    private boolean yields(ListenerConfig listener) {
+        Integer usual = USUAL_PORTS.get(listener.protocol());
+        return listener.protocol().startsWith("rocketmq")
+                && usual != null
+                && configured.listeners().values().stream()
+                        .anyMatch(other -> other.enabled() && other.port() == usual);
     }
 
     private @Nullable WebSocket webSocket(ListenerConfig listener) {

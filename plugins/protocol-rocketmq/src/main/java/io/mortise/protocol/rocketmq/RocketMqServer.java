@@ -4,10 +4,13 @@ package io.mortise.protocol.rocketmq;
 
 import io.mortise.protocol.rocketmq.core.Listening;
 import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.grpc.GrpcServer;
 import io.mortise.protocol.rocketmq.handler.GroupViews;
 import io.mortise.protocol.rocketmq.handler.Handlers;
 import io.mortise.protocol.rocketmq.handler.Remoting;
+import io.mortise.protocol.rocketmq.pop.PopQueues;
 import io.mortise.protocol.rocketmq.session.RemotingConnection;
+import io.mortise.protocol.rocketmq.tls.OptionalTls;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
@@ -36,6 +39,8 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
     private final Remoting remoting;
     private final Handlers handlers;
     private final GroupViews groups;
+    private final OptionalTls tls = new OptionalTls();
+    private final GrpcServer grpc;
     private final Set<RemotingConnection> connections = ConcurrentHashMap.newKeySet();
 
     /** In the order of their start. */
@@ -43,7 +48,8 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
 
     RocketMqServer(ProtocolContext context) {
         this.services = part(Services.start(context));
-        this.remoting = new Remoting(services);
+        this.remoting = new Remoting(services, part(new PopQueues(services)));
+        this.grpc = part(new GrpcServer(services, remoting.pop(), tls));
         this.handlers = part(new Handlers(remoting));
         this.groups = new GroupViews(remoting);
         try {
@@ -60,6 +66,7 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
                                     new RemotingDetector(),
                                     FIRST_FRAME_TIMEOUT_SECONDS),
                             this::accept));
+            part(grpc.listen());
         } catch (RuntimeException refused) {
             close();
             throw refused;
@@ -82,6 +89,7 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
                             connections.remove(connection);
                             services.traffic().connections().decrementAndGet();
                         });
+        tls.add(accepted, null);
         accepted.channel().pipeline().addLast(connection);
     }
 
@@ -120,6 +128,7 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
     public void drain(long timeoutNanos) {
         connections.forEach(RemotingConnection::drain);
         long deadline = services.clock().nanoTime() + timeoutNanos;
+        grpc.drain(timeoutNanos);
         for (RemotingConnection connection : connections) {
             connection
                     .connection()

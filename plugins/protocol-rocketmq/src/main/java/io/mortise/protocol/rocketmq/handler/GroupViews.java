@@ -8,6 +8,7 @@ import io.mortise.protocol.rocketmq.core.Catalog;
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.Groups;
 import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.session.Member;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
@@ -82,21 +83,24 @@ public final class GroupViews implements ConsumerGroupChanges {
         return offline(tenant, name)
                 .thenCompose(
                         group -> {
+                            List<CompletionStage<?>> moved = new ArrayList<>();
                             for (Position position : positions) {
                                 Topic topic =
                                         services.broker().topics().find(tenant, position.topic());
                                 if (topic == null) {
                                     throw Catalog.unknown(position.topic());
                                 }
-                                remoting.resets()
-                                        .reset(
-                                                group,
-                                                topic,
-                                                position.partition(),
-                                                position.offset(),
-                                                false);
+                                moved.add(
+                                        remoting.resets()
+                                                .reset(
+                                                        group,
+                                                        topic,
+                                                        position.partition(),
+                                                        position.offset(),
+                                                        false));
                             }
-                            return services.offsets().durable();
+                            return Remoting.all(moved)
+                                    .thenCompose(_ -> services.offsets().durable());
                         });
     }
 

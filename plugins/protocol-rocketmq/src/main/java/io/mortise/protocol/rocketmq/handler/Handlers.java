@@ -20,13 +20,16 @@ public final class Handlers implements Handler, Registration {
     private final Map<Integer, Handler> byCode = new HashMap<>();
     private final NameServer names;
     private final BrokerAdministration broker;
+    private final Assignments assignments;
 
     public Handlers(Remoting remoting) {
         this.names = new NameServer(remoting);
         this.broker = new BrokerAdministration(remoting.services());
+        this.assignments = new Assignments(remoting);
         addNameServer();
         addProducers(remoting);
         addConsumers(remoting);
+        addPop(remoting);
         addTopicsAndGroups(remoting);
         addClientsAndBroker(remoting);
         remoting.services()
@@ -89,6 +92,16 @@ public final class Handlers implements Handler, Registration {
         add(RequestCode.GET_EARLIEST_MSG_STORETIME, offsets::earliestTime);
         add(RequestCode.VIEW_MESSAGE_BY_ID, offsets::view);
         add(RequestCode.QUERY_MESSAGE, it -> new KeyQuery(remoting.services(), it).begin());
+    }
+
+    private void addPop(Remoting remoting) {
+        var pops = new Pops(remoting);
+        add(RequestCode.QUERY_ASSIGNMENT, assignments::query);
+        add(RequestCode.SET_MESSAGE_REQUEST_MODE, assignments::setMode);
+        add(RequestCode.POP_MESSAGE, pops::pop);
+        add(RequestCode.ACK_MESSAGE, pops::acknowledge);
+        add(RequestCode.BATCH_ACK_MESSAGE, pops::acknowledgeBatch);
+        add(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, pops::changeInvisibleTime);
     }
 
     private void addTopicsAndGroups(Remoting remoting) {
@@ -164,6 +177,8 @@ public final class Handlers implements Handler, Registration {
                     "set the topic's perm, the group's consumeEnable, or a rule of 'mortise acl'";
             case 43, 303, 308, 315, 317 ->
                     "consumerProgress, topicStatus and its metrics have the figures";
+            case 200_052, 200_054, 200_055, 200_056 ->
+                    "it needs no proxy; 5.x clients connect to its listener rocketmq-grpc";
             case 301, 302 -> "it runs no filter classes; use tags or SQL92";
             default -> "docs/conformance/rocketmq.md lists what it serves";
         };
@@ -171,6 +186,7 @@ public final class Handlers implements Handler, Registration {
 
     @Override
     public void close() {
+        assignments.close();
         names.close();
     }
 }

@@ -161,14 +161,14 @@ final class Progress {
                                             : List.of(Catalog.partition(topic, queueId))) {
                                 moved.add(
                                         target(request, partition)
-                                                .thenAccept(
+                                                .thenCompose(
                                                         offset -> {
-                                                            move(group, partition, offset);
                                                             table.put(
                                                                     remoting.queue(
                                                                             name,
                                                                             partition.index()),
                                                                     offset);
+                                                            return move(group, partition, offset);
                                                         }));
                             }
                             return Remoting.all(moved)
@@ -196,8 +196,8 @@ final class Progress {
         return completedFuture(offset);
     }
 
-    private void move(GroupId group, Partition partition, long offset) {
-        remoting.resets()
+    private CompletionStage<Void> move(GroupId group, Partition partition, long offset) {
+        return remoting.resets()
                 .reset(
                         group,
                         partition.topic(),
@@ -217,6 +217,7 @@ final class Progress {
                             services.groups()
                                     .admit(request.caller(), request.fields().text("destGroup"));
                     String named = request.fields().text("topic", "");
+                    List<CompletionStage<?>> moved = new ArrayList<>();
                     for (String name :
                             named.isBlank()
                                     ? topicsOf(from, services.catalog().all(request.caller()))
@@ -230,11 +231,11 @@ final class Progress {
                                     services.offsets()
                                             .get(from, partition.topic(), partition.index());
                             if (offset >= 0) {
-                                move(to, partition, offset);
+                                moved.add(move(to, partition, offset));
                             }
                         }
                     }
-                    return services.offsets().durable();
+                    return Remoting.all(moved).thenCompose(_ -> services.offsets().durable());
                 });
     }
 }

@@ -8,6 +8,7 @@ import io.mortise.protocol.rocketmq.core.Catalog;
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.mapping.Names;
+import io.mortise.protocol.rocketmq.pop.PopQueues;
 import io.mortise.protocol.rocketmq.session.Clients;
 import io.mortise.protocol.rocketmq.session.OffsetResets;
 import io.mortise.protocol.rocketmq.session.QueueLocks;
@@ -27,13 +28,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** What the handlers of one run of the plugin share. */
-public record Remoting(Services services, Clients clients, QueueLocks locks, OffsetResets resets) {
-    public Remoting(Services services) {
+public record Remoting(
+        Services services, Clients clients, QueueLocks locks, OffsetResets resets, PopQueues pop) {
+    public Remoting(Services services, PopQueues pop) {
         this(
                 services,
                 new Clients(services),
                 new QueueLocks(services.clock()),
-                new OffsetResets(services.offsets()));
+                new OffsetResets(services.offsets(), pop),
+                pop);
     }
 
     /** RocketMQ's MessageQueue. */

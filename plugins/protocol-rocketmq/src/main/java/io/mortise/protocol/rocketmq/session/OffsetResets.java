@@ -4,10 +4,12 @@ package io.mortise.protocol.rocketmq.session;
 
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.GroupOffsets;
+import io.mortise.protocol.rocketmq.pop.PopQueues;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Topic;
 
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -18,19 +20,23 @@ public final class OffsetResets {
     private record Key(GroupId group, TopicId topic, int partition) {}
 
     private final GroupOffsets offsets;
+    private final PopQueues pop;
     private final Map<Key, Long> untold = new ConcurrentHashMap<>();
 
-    public OffsetResets(GroupOffsets offsets) {
+    public OffsetResets(GroupOffsets offsets, PopQueues pop) {
+        this.pop = pop;
         this.offsets = offsets;
     }
 
     /**
      * @param online whether the group has members
+     * @return completes once it holds for consumers that pop, too
      */
-    public synchronized void reset(
+    public synchronized CompletionStage<Void> reset(
             GroupId group, Topic topic, int partition, long offset, boolean online) {
         offsets.commit(group, topic, partition, offset);
         untold.compute(new Key(group, topic.id(), partition), (_, _) -> online ? offset : null);
+        return pop.seek(group, topic, partition, offset);
     }
 
     /** A consumer's commit. */

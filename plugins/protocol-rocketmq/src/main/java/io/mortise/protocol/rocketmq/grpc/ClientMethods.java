@@ -1,0 +1,188 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc;
+
+import io.mortise.protocol.rocketmq.core.Catalog;
+import io.mortise.protocol.rocketmq.core.GroupSettings;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.core.TopicSettings;
+import io.mortise.protocol.rocketmq.grpc.wire.ClientType;
+import io.mortise.protocol.rocketmq.grpc.wire.Code;
+import io.mortise.protocol.rocketmq.grpc.wire.Endpoints;
+import io.mortise.protocol.rocketmq.grpc.wire.Requests;
+import io.mortise.protocol.rocketmq.grpc.wire.Resource;
+import io.mortise.protocol.rocketmq.grpc.wire.Responses;
+import io.mortise.protocol.rocketmq.grpc.wire.Settings;
+import io.mortise.protocol.rocketmq.grpc.wire.Status;
+import io.mortise.protocol.rocketmq.mapping.Names;
+import io.mortise.protocol.rocketmq.pop.Poll;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/** What every client asks: routes, its settings, and that it is there. */
+record ClientMethods(Services services, Lookups lookups) {
+    static final String NO_LITE_TOPICS = "Mortise has no lite topics";
+
+    private static final int BATCH_SIZE = 32;
+
+    /**
+     * A push consumer that shuts down waits for its poll, so this is shorter than RocketMQ's 20 s.
+     */
+    private static final long POLL_MILLIS = 5000;
+
+    private static final int EXPONENTIAL_STEPS = 32;
+
+    void queryRoute(Request request) {
+        var query = Requests.QueryRoute.read(request.bytes());
+        request.answer(
+                topic(request, query.topic(), query.endpoints())
+                        .thenApply(
+                                topic ->
+                                        Responses.route(
+                                                IntStream.range(0, topic.partitionCount())
+                                                        .mapToObj(
+                                                                id ->
+                                                                        queue(
+                                                                                query.topic(),
+                                                                                topic,
+                                                                                id,
+                                                                                query.endpoints()))
+                                                        .toList())));
+    }
+
+    /** Every consumer takes from all queues, in FIFO groups too: the broker keeps the order. */
+    void queryAssignment(Request request) {
+        var query = Requests.QueryAssignment.read(request.bytes());
+        lookups.group(request, query.group());
+        request.answer(
+                topic(request, query.topic(), query.endpoints())
+                        .thenApply(
+                                topic ->
+                                        Responses.assignment(
+                                                queue(
+                                                        query.topic(),
+                                                        topic,
+                                                        -1,
+                                                        query.endpoints()))));
+    }
+
+    /** These clients send nothing without a route, so it is here that a topic is created. */
+    private CompletionStage<Topic> topic(Request request, Resource resource, Endpoints endpoints) {
+        StatusException.require(
+                !endpoints.isEmpty(), Code.ILLEGAL_ACCESS_POINT, "the request names no endpoints");
+        String name = resource.fullName();
+        Topic topic = services.catalog().find(request.caller(), Operation.DESCRIBE, name);
+        if (topic != null) {
+            return CompletableFuture.completedFuture(topic);
+        }
+        String group = Names.groupOf(name);
+        if (group != null) {
+            services.groups().admit(request.caller(), group);
+        }
+        try {
+            return services.catalog().createAutomatically(request.caller(), name);
+        } catch (RefusedException mayNot) {
+            throw Catalog.unknown(name);
+        }
+    }
+
+    /** The broker is where the client found it, behind whatever proxies and mapped ports. */
+    private Responses.RoutedQueue queue(Resource name, Topic topic, int id, Endpoints endpoints) {
+        TopicSettings settings = services.catalog().settings(topic);
+        return new Responses.RoutedQueue(
+                name,
+                id,
+                (settings.permission() & TopicSettings.READABLE) != 0,
+                (settings.permission() & TopicSettings.WRITABLE) != 0,
+                services.settings().brokerName(),
+                endpoints,
+                GrpcMapping.acceptedTypes(settings));
+    }
+
+    void heartbeat(Request request) {
+        var heartbeat = Requests.Heartbeat.read(request.bytes());
+        if (consumes(heartbeat.type()) && !heartbeat.group().name().isEmpty()) {
+            lookups.group(request, heartbeat.group());
+        }
+        request.answer(Status.OK);
+    }
+
+    void terminate(Request request) {
+        request.session().client().end(request.session());
+        request.answer(Status.OK);
+    }
+
+    /** Other commands of a client answer questions that this broker never asks. */
+    void telemetry(Request request) {
+        Settings said = Settings.read(request.bytes());
+        if (said == null) {
+            return;
+        }
+        StatusException.require(
+                said.type() != ClientType.UNSPECIFIED,
+                Code.UNRECOGNIZED_CLIENT_TYPE,
+                "the settings name no known client type");
+        StatusException.require(
+                !request.session().client().congested(),
+                Code.TOO_MANY_REQUESTS,
+                "the client has not read the answers that it was sent");
+        if (consumes(said.type())) {
+            GroupSettings group = services.groups().settings(lookups.group(request, said.group()));
+            int attempts = Math.clamp(group.retryMaxTimes() + 1L, 1, Integer.MAX_VALUE);
+            request.call()
+                    .send(
+                            said.ofConsumer(
+                                    group.consumeMessageOrderly(),
+                                    attempts,
+                                    retryMillis(group),
+                                    BATCH_SIZE,
+                                    POLL_MILLIS));
+        } else {
+            request.call().send(said.ofProducer(services.settings().maxMessageBytes()));
+        }
+        request.session().attach(request.call(), said);
+    }
+
+    private static boolean consumes(ClientType type) {
+        return switch (type) {
+            case UNSPECIFIED, PRODUCER -> false;
+            case PUSH_CONSUMER, SIMPLE_CONSUMER, PULL_CONSUMER -> true;
+            case LITE_PUSH_CONSUMER, LITE_SIMPLE_CONSUMER ->
+                    throw new StatusException(Code.NOT_IMPLEMENTED, NO_LITE_TOPICS);
+        };
+    }
+
+    /**
+     * The waits before the retries of a push consumer, by the group's policy or else the delay
+     * levels.
+     */
+    private List<Long> retryMillis(GroupSettings group) {
+        var policy = group.retryPolicy();
+        List<Long> waits = new ArrayList<>();
+        if (policy.text("type", "").equals("EXPONENTIAL")) {
+            var exponential = policy.object("exponentialRetryPolicy");
+            double wait = exponential.number("initial", 5000);
+            for (int i = 0; i < EXPONENTIAL_STEPS; i++) {
+                waits.add(
+                        Math.min(
+                                (long) wait,
+                                exponential.number("max", TimeUnit.HOURS.toMillis(2))));
+                wait *= exponential.number("multiplier", 2);
+            }
+        } else {
+            policy.object("customizedRetryPolicy")
+                    .list("next")
+                    .forEach(wait -> waits.add(Long.valueOf(wait.toString())));
+        }
+        return (waits.isEmpty() ? services.settings().delayLevelsMillis() : waits)
+                .stream().map(wait -> Math.clamp(wait, 0, Poll.MOST_INVISIBLE_MILLIS)).toList();
+    }
+}

@@ -1,0 +1,291 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc;
+
+import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.protocol.rocketmq.core.Sender;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.grpc.transport.Call;
+import io.mortise.protocol.rocketmq.grpc.transport.CallListener;
+import io.mortise.protocol.rocketmq.grpc.transport.GrpcConnection;
+import io.mortise.protocol.rocketmq.grpc.transport.GrpcStatus;
+import io.mortise.protocol.rocketmq.grpc.wire.Code;
+import io.mortise.protocol.rocketmq.grpc.wire.Responses;
+import io.mortise.protocol.rocketmq.grpc.wire.Settings;
+import io.mortise.protocol.rocketmq.grpc.wire.Status;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.protocol.ConnectedClient;
+import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.security.Admission;
+import io.mortise.spi.security.Principal;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.AsciiString;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ScheduledFuture;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * One connection: finds the session of each call, and hands the call to its method. A connection
+ * has several sessions behind a proxy that speaks HTTP/2. Used on its loop.
+ */
+final class GrpcClient extends ChannelInboundHandlerAdapter implements ConnectedClient {
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcClient.class);
+    private static final AsciiString CLIENT_ID = AsciiString.cached("x-mq-client-id");
+    private static final int MOST_SESSIONS = 1024;
+
+    /** Of a request besides the bodies of its messages. */
+    private static final int ENVELOPE_BYTES = 1024 * 1024;
+
+    /** Clients send a heartbeat every 10 s; RocketMQ waits as long. */
+    private static final long SILENCE_SECONDS = 120;
+
+    private record SessionKey(Principal principal, String clientId) {}
+
+    private final Services services;
+    private final Methods methods;
+    private final Connection connection;
+    private final Login login;
+    private final Sender sender;
+    private final Map<SessionKey, ClientSession> sessions = new HashMap<>();
+    private final ScheduledFuture<?> sweeps;
+    private @Nullable GrpcConnection grpc;
+
+    GrpcClient(Services services, Methods methods, Connection connection) {
+        this.services = services;
+        this.methods = methods;
+        this.connection = connection;
+        this.login = new Login(services.broker().security(), connection);
+        // Sends that wait are calls, whose number and bytes the transport bounds.
+        this.sender = new Sender(services, loop(), () -> {});
+        this.sweeps =
+                loop().scheduleWithFixedDelay(
+                                this::endSilent,
+                                SILENCE_SECONDS,
+                                SILENCE_SECONDS / 8,
+                                TimeUnit.SECONDS);
+    }
+
+    EventExecutor loop() {
+        return connection.channel().eventLoop();
+    }
+
+    Sender sender() {
+        return sender;
+    }
+
+    InetSocketAddress remote() {
+        return connection.remote();
+    }
+
+    InetSocketAddress local() {
+        return (InetSocketAddress) connection.channel().localAddress();
+    }
+
+    /** Whether it is too far behind with reading to be sent more messages. */
+    boolean congested() {
+        return grpc != null && grpc.congested();
+    }
+
+    /** HTTP/2 begins with the first bytes, when it is known whether they come by TLS. */
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (grpc == null) {
+            grpc =
+                    new GrpcConnection(
+                            ctx.channel(),
+                            services.settings().maxMessageBytes() + ENVELOPE_BYTES,
+                            services.traffic().sentBytes()::add,
+                            this::begin);
+        }
+        if (message instanceof ByteBuf bytes) {
+            services.traffic().receivedBytes().add(bytes.readableBytes());
+        }
+        ctx.fireChannelRead(message);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        LOG.debug("The connection of {} failed", remote(), cause);
+        ctx.close();
+    }
+
+    private CallListener begin(Call call) {
+        Consumer<Request> method = methods.find(call.path());
+        if (method == null) {
+            call.finish(GrpcStatus.UNIMPLEMENTED, "there is no method " + call.path());
+            return _ -> {};
+        }
+        boolean stream = call.path().equals(Methods.TELEMETRY);
+        return new CallListener() {
+            private int messages;
+
+            @Override
+            public void message(byte[] bytes) {
+                if (messages++ == 0 || stream) {
+                    login.admit(
+                            call,
+                            (admission, refusal) -> serve(call, bytes, method, admission, refusal));
+                }
+            }
+
+            @Override
+            public void halfClosed() {
+                if (stream) {
+                    call.finish();
+                } else if (messages == 0) {
+                    call.finish(GrpcStatus.INVALID_ARGUMENT, "the call has no request");
+                }
+            }
+        };
+    }
+
+    private void serve(
+            Call call,
+            byte[] bytes,
+            Consumer<Request> method,
+            @Nullable Admission admission,
+            @Nullable Refusal refusal) {
+        if (call.ended()) {
+            return;
+        }
+        try {
+            if (admission == null) {
+                throw new StatusException(
+                        Code.UNAUTHORIZED, Objects.requireNonNull(refusal).message());
+            }
+            method.accept(
+                    new Request(
+                            call, bytes, session(admission.principal(), call.header(CLIENT_ID))));
+        } catch (RuntimeException failure) {
+            Status status = StatusException.statusOf(failure);
+            call.send(Responses.status(status));
+            if (call.path().equals(Methods.TELEMETRY)) { // where clients look at no status of ours
+                boolean denied =
+                        status.code() == Code.UNAUTHORIZED || status.code() == Code.FORBIDDEN;
+                call.finish(
+                        denied ? GrpcStatus.PERMISSION_DENIED : GrpcStatus.INVALID_ARGUMENT,
+                        status.message());
+            }
+            call.finish();
+        }
+    }
+
+    private ClientSession session(Principal principal, String clientId) {
+        StatusException.require(
+                !clientId.isEmpty(),
+                Code.CLIENT_ID_REQUIRED,
+                "the header x-mq-client-id is missing");
+        var key = new SessionKey(principal, clientId);
+        ClientSession session = sessions.get(key);
+        if (session == null) {
+            StatusException.require(
+                    sessions.size() < MOST_SESSIONS,
+                    Code.TOO_MANY_REQUESTS,
+                    "one connection has at most " + MOST_SESSIONS + " clients");
+            session =
+                    new ClientSession(
+                            services,
+                            this,
+                            new Caller(
+                                    services.broker().security(),
+                                    principal,
+                                    remote().getAddress().getHostAddress()));
+            sessions.put(key, session);
+            connection.established();
+            connection.identified(clientId, principal);
+        }
+        session.seen(services.clock().nanoTime());
+        return session;
+    }
+
+    /** A client has said goodbye. */
+    void end(ClientSession session) {
+        sessions.values().remove(session);
+        session.end();
+    }
+
+    private void endSilent() {
+        long now = services.clock().nanoTime();
+        for (ClientSession each : List.copyOf(sessions.values())) {
+            if (now - each.seenNanos() > TimeUnit.SECONDS.toNanos(SILENCE_SECONDS)) {
+                end(each);
+            }
+        }
+        if (sessions.isEmpty()) {
+            goAway();
+        }
+    }
+
+    /** Closes the connection if one of these acts on it. */
+    void revoked(Set<Principal> principals) {
+        login.forget();
+        if (sessions.keySet().stream().anyMatch(key -> principals.contains(key.principal))) {
+            disconnect("its user was removed or changed");
+        }
+    }
+
+    /** Has the client begin its next calls on a new connection, and closes this one soon. */
+    void goAway() {
+        List.copyOf(sessions.values()).forEach(ClientSession::endTelemetry);
+        connection.channel().close();
+    }
+
+    /** The connection is closed. */
+    void closed() {
+        sweeps.cancel(false);
+        sessions.values().forEach(ClientSession::end);
+        sessions.clear();
+    }
+
+    @Override
+    public Activity activity() {
+        List<Source> sources = new ArrayList<>();
+        Map<String, String> details = new LinkedHashMap<>();
+        int inFlight = 0;
+        for (ClientSession session : sessions.values()) {
+            inFlight += session.holder().size();
+            Settings settings = session.settings();
+            if (settings != null) {
+                details.put("type", settings.type().name());
+                details.put("version", settings.version());
+                settings.subscriptions()
+                        .forEach(
+                                each ->
+                                        sources.add(
+                                                new Source(
+                                                        each.topic().fullName(),
+                                                        "group "
+                                                                + settings.group().fullName()
+                                                                + ", "
+                                                                + each.filter().expression())));
+            }
+        }
+        return new Activity(sources, inFlight, details, null);
+    }
+
+    @Override
+    public void disconnect(String reason) {
+        LOG.debug("The connection of {} is closed: {}", remote(), reason);
+        connection
+                .channel()
+                .pipeline()
+                .context(this)
+                .close(); // past HTTP/2, which would let calls end first
+    }
+}

@@ -1,0 +1,325 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc;
+
+import static io.mortise.protocol.rocketmq.grpc.StatusException.require;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+
+import io.mortise.protocol.rocketmq.codec.Properties;
+import io.mortise.protocol.rocketmq.core.TopicSettings;
+import io.mortise.protocol.rocketmq.grpc.wire.Code;
+import io.mortise.protocol.rocketmq.grpc.wire.Message;
+import io.mortise.protocol.rocketmq.grpc.wire.MessageType;
+import io.mortise.protocol.rocketmq.grpc.wire.Resource;
+import io.mortise.protocol.rocketmq.grpc.wire.Responses;
+import io.mortise.protocol.rocketmq.mapping.MessageIds;
+import io.mortise.protocol.rocketmq.mapping.RocketMessage;
+import io.mortise.protocol.rocketmq.pop.Popped;
+import io.mortise.protocol.rocketmq.pop.Receipt;
+import io.mortise.spi.broker.Topic;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.util.NetUtil;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.InflaterInputStream;
+
+/**
+ * Messages of gRPC to those that remoting has too, and back: system properties are named properties
+ * there.
+ */
+final class GrpcMapping {
+    private static final String BORN_HOST = "__BORNHOST";
+    private static final String TRACE_CONTEXT = "TRACE_CONTEXT";
+
+    /** What the broker or remoting's clients give a meaning to. */
+    private static final Set<String> SYSTEM =
+            Set.of(
+                    Properties.KEYS,
+                    Properties.TAGS,
+                    Properties.UNIQUE_KEY,
+                    Properties.SHARDING_KEY,
+                    Properties.DELAY_LEVEL,
+                    Properties.TIMER_DELAY_SECONDS,
+                    Properties.TIMER_DELAY_MILLIS,
+                    Properties.TIMER_DELIVER_MILLIS,
+                    Properties.TRANSACTIONAL,
+                    Properties.PRODUCER_GROUP,
+                    Properties.CHECK_IMMUNITY_SECONDS,
+                    Properties.CHECK_TIMES,
+                    Properties.REAL_TOPIC,
+                    Properties.RETRY_TOPIC,
+                    Properties.ORIGIN_MESSAGE_ID,
+                    Properties.CLUSTER,
+                    Properties.REGION,
+                    Properties.TRACE_ON,
+                    Popped.DEAD_TOPIC,
+                    Popped.DEAD_MESSAGE_ID,
+                    BORN_HOST,
+                    TRACE_CONTEXT,
+                    "WAIT",
+                    "POP_CK",
+                    "MIN_OFFSET",
+                    "MAX_OFFSET",
+                    "CONSUME_START_TIME");
+
+    private static final List<MessageType> EVERY_TYPE =
+            List.of(
+                    MessageType.NORMAL,
+                    MessageType.FIFO,
+                    MessageType.DELAY,
+                    MessageType.TRANSACTION);
+
+    // RocketMQ's limits.
+    private static final int MOST_USER_PROPERTIES = 128;
+    private static final int MOST_PROPERTY_BYTES = 16 * 1024;
+    private static final int MOST_GROUP_BYTES = 63;
+
+    private GrpcMapping() {}
+
+    /** A topic that was given no type takes every one. */
+    static List<MessageType> acceptedTypes(TopicSettings topic) {
+        return switch (topic.messageType()) {
+            case "UNSPECIFIED", "MIXED" -> EVERY_TYPE;
+            default -> List.of(MessageType.valueOf(topic.messageType()));
+        };
+    }
+
+    /**
+     * What a producer's message is by its properties; throws if they contradict each other or the
+     * type it claims.
+     */
+    static MessageType typeOf(Message message) {
+        MessageType claimed = message.type();
+        require(
+                claimed != MessageType.LITE && claimed != MessageType.PRIORITY,
+                Code.NOT_IMPLEMENTED,
+                "Mortise has no lite topics and no priority messages");
+        boolean fifo = !message.group().isEmpty();
+        boolean delayed = message.deliveryMillis() >= 0;
+        MessageType type =
+                fifo
+                        ? MessageType.FIFO
+                        : delayed
+                                ? MessageType.DELAY
+                                : claimed == MessageType.TRANSACTION ? claimed : MessageType.NORMAL;
+        require(
+                !(fifo && delayed) && (claimed == type || claimed == MessageType.UNSPECIFIED),
+                Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                "a message group goes with the type FIFO and a delivery timestamp with DELAY, and"
+                        + " no other way");
+        return type;
+    }
+
+    /** Checks a producer's message; its body may have {@code mostBytes} once it is decompressed. */
+    static RocketMessage fromClient(
+            Message message, InetSocketAddress from, long nowMillis, int mostBytes) {
+        check(message);
+        Map<String, String> properties = new LinkedHashMap<>(message.userProperties());
+        put(properties, Properties.TAGS, message.tag());
+        put(properties, Properties.KEYS, String.join(" ", message.keys()));
+        put(properties, Properties.UNIQUE_KEY, message.id());
+        put(properties, Properties.SHARDING_KEY, message.group());
+        put(properties, TRACE_CONTEXT, message.traceContext());
+        put(properties, BORN_HOST, message.bornHost());
+        if (message.deliveryMillis() >= 0) {
+            properties.put(
+                    Properties.TIMER_DELIVER_MILLIS, Long.toString(message.deliveryMillis()));
+        }
+        if (message.type() == MessageType.TRANSACTION) {
+            properties.put(Properties.TRANSACTIONAL, "true");
+            properties.put(Properties.PRODUCER_GROUP, message.topic().fullName());
+            if (message.recoveryMillis() > 0) {
+                properties.put(
+                        Properties.CHECK_IMMUNITY_SECONDS,
+                        Long.toString(Math.ceilDiv(message.recoveryMillis(), 1000)));
+            }
+        }
+        byte[] body =
+                message.gzip() ? inflate(message.body(), mostBytes) : message.body().toByteArray();
+        return new RocketMessage(
+                properties,
+                body,
+                0,
+                message.bornMillis() < 0 ? nowMillis : message.bornMillis(),
+                from,
+                0);
+    }
+
+    private static void check(Message message) {
+        require(
+                !message.id().isBlank() && plain(message.id()),
+                Code.ILLEGAL_MESSAGE_ID,
+                "a message id is not blank and has no control character");
+        require(
+                plain(message.tag()) && message.tag().indexOf('|') < 0,
+                Code.ILLEGAL_MESSAGE_TAG,
+                "a tag is not blank and has no | and no control character");
+        require(
+                plain(message.group())
+                        && ByteBufUtil.utf8Bytes(message.group()) <= MOST_GROUP_BYTES,
+                Code.ILLEGAL_MESSAGE_GROUP,
+                "a message group is not blank, has no control character and at most "
+                        + MOST_GROUP_BYTES
+                        + " bytes");
+        long bytes = ByteBufUtil.utf8Bytes(message.tag());
+        for (String key : message.keys()) {
+            require(
+                    plain(key),
+                    Code.ILLEGAL_MESSAGE_KEY,
+                    "a key is not blank and has no control character");
+            bytes += ByteBufUtil.utf8Bytes(key);
+        }
+        for (Map.Entry<String, String> each : message.userProperties().entrySet()) {
+            if (SYSTEM.contains(each.getKey())) {
+                throw new StatusException(
+                        Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
+                        "the property " + each.getKey() + " is the system's");
+            }
+            require(
+                    Properties.expressible(each.getKey(), each.getValue()),
+                    Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
+                    "a property has a name, and no U+0001 or U+0002");
+            bytes += ByteBufUtil.utf8Bytes(each.getKey()) + ByteBufUtil.utf8Bytes(each.getValue());
+        }
+        require(
+                message.userProperties().size() <= MOST_USER_PROPERTIES
+                        && bytes <= MOST_PROPERTY_BYTES,
+                Code.MESSAGE_PROPERTIES_TOO_LARGE,
+                "a message has at most "
+                        + MOST_USER_PROPERTIES
+                        + " properties, with tag and keys "
+                        + MOST_PROPERTY_BYTES
+                        + " bytes");
+    }
+
+    /** Whether a text is absent, or has something to show and no control character. */
+    private static boolean plain(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isISOControl(text.charAt(i))) {
+                return false;
+            }
+        }
+        return text.isEmpty() || !text.isBlank();
+    }
+
+    private static void put(Map<String, String> properties, String name, String value) {
+        if (!value.isEmpty()) {
+            properties.put(name, value);
+        }
+    }
+
+    /** Some clients mean zlib by GZIP. Gives one byte too many of a body that is too large. */
+    private static byte[] inflate(ByteString body, int mostBytes) {
+        boolean gzip = !body.isEmpty() && body.byteAt(0) == 0x1F;
+        try (InputStream in =
+                gzip
+                        ? new GZIPInputStream(body.newInput())
+                        : new InflaterInputStream(body.newInput())) {
+            return in.readNBytes(mostBytes + 1);
+        } catch (IOException broken) {
+            throw new StatusException(
+                    Code.MESSAGE_CORRUPTED, "the body is not in the encoding GZIP");
+        }
+    }
+
+    /**
+     * A message of any protocol as a client of gRPC sees it.
+     *
+     * @param otherwiseId for one that has no id of its own
+     */
+    static Message toClient(
+            Resource topic, int partition, RocketMessage message, Supplier<String> otherwiseId) {
+        Map<String, String> properties = message.properties();
+        Map<String, String> user = new LinkedHashMap<>(properties);
+        user.keySet().removeAll(SYSTEM);
+        String keys = properties.getOrDefault(Properties.KEYS, "").strip();
+        String group = properties.getOrDefault(Properties.SHARDING_KEY, "");
+        String due = properties.getOrDefault(Properties.TIMER_DELIVER_MILLIS, "");
+        long dueMillis = !due.isEmpty() && due.matches("[0-9]{1,14}") ? Long.parseLong(due) : -1;
+        MessageType type =
+                message.transactional()
+                        ? MessageType.TRANSACTION
+                        : dueMillis >= 0
+                                ? MessageType.DELAY
+                                : group.isEmpty() ? MessageType.NORMAL : MessageType.FIFO;
+        return new Message(
+                topic,
+                user,
+                UnsafeByteOperations.unsafeWrap(message.body()),
+                false,
+                type,
+                Objects.requireNonNullElseGet(properties.get(Properties.UNIQUE_KEY), otherwiseId),
+                properties.getOrDefault(Properties.TAGS, ""),
+                keys.isEmpty() ? List.of() : List.of(keys.split(" ", -1)),
+                group,
+                properties.getOrDefault(TRACE_CONTEXT, ""),
+                Objects.requireNonNullElseGet(
+                        properties.get(BORN_HOST),
+                        () -> NetUtil.toSocketAddressString(message.bornHost())),
+                Math.max(0, message.bornMillis()),
+                dueMillis,
+                -1,
+                partition);
+    }
+
+    /** What goes with a message that is not popped. */
+    static Message.Stored stored(RocketMessage message, long offset, long storeMillis) {
+        return stored(message, offset, storeMillis, 0, "", -1);
+    }
+
+    static Message.Stored stored(Popped popped) {
+        Receipt receipt = popped.receipt();
+        return stored(
+                popped.message(),
+                receipt.offset(),
+                popped.storeMillis(),
+                popped.returns(),
+                receipt.handle(),
+                receipt.invisibleMillis());
+    }
+
+    private static Message.Stored stored(
+            RocketMessage message,
+            long offset,
+            long storeMillis,
+            int returns,
+            String handle,
+            long invisibleMillis) {
+        Map<String, String> properties = message.properties();
+        return new Message.Stored(
+                offset,
+                Math.max(0, storeMillis),
+                returns + 1,
+                handle,
+                invisibleMillis,
+                properties.getOrDefault(Popped.DEAD_TOPIC, ""),
+                properties.getOrDefault(Popped.DEAD_MESSAGE_ID, ""));
+    }
+
+    /** A message of a topic's log as a part of an answer. */
+    static byte[] response(
+            Request request,
+            Resource name,
+            Topic topic,
+            int partition,
+            RocketMessage message,
+            Message.Stored stored) {
+        Supplier<String> byPlace =
+                () ->
+                        MessageIds.text(
+                                request.session().client().local(),
+                                MessageIds.position(topic, partition, stored.offset()));
+        return Responses.message(toClient(name, partition, message, byPlace), stored);
+    }
+}

@@ -1,0 +1,81 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc;
+
+import io.mortise.protocol.rocketmq.core.Listening;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.pop.PopQueues;
+import io.mortise.protocol.rocketmq.tls.OptionalTls;
+import io.mortise.spi.Registration;
+import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.protocol.Detector;
+import io.mortise.spi.protocol.ListenerSpec;
+import io.netty.channel.Channel;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The listener of gRPC and its connections, for one run of the plugin. Any thread. */
+public final class GrpcServer implements Registration {
+    private static final ListenerSpec LISTENER =
+            new ListenerSpec("rocketmq-grpc", 8081, Detector.ANY, 30);
+
+    private final Services services;
+    private final OptionalTls tls;
+    private final Methods methods;
+    private final Map<GrpcClient, Channel> clients = new ConcurrentHashMap<>();
+    private final Registration revocations;
+
+    public GrpcServer(Services services, PopQueues pop, OptionalTls tls) {
+        this.services = services;
+        this.tls = tls;
+        this.methods = new Methods(services, pop);
+        this.revocations =
+                services.broker()
+                        .security()
+                        .onRevoked(principals -> tell(client -> client.revoked(principals)));
+    }
+
+    /** Opens the listener. */
+    public Registration listen() {
+        return Listening.open(services.context(), LISTENER, this::accept);
+    }
+
+    private void accept(Connection connection) {
+        Channel channel = connection.channel();
+        var client = new GrpcClient(services, methods, connection);
+        clients.put(client, channel);
+        services.traffic().connections().incrementAndGet();
+        channel.closeFuture()
+                .addListener(
+                        _ -> {
+                            clients.remove(client);
+                            services.traffic().connections().decrementAndGet();
+                            client.closed();
+                        });
+        tls.add(connection, "h2");
+        channel.pipeline().addLast(client);
+    }
+
+    private void tell(Consumer<GrpcClient> task) {
+        clients.keySet().forEach(client -> client.loop().execute(() -> task.accept(client)));
+    }
+
+    /** Sends each client GOAWAY, and waits up to {@code timeoutNanos} for their calls to end. */
+    public void drain(long timeoutNanos) {
+        long deadline = services.clock().nanoTime() + timeoutNanos;
+        tell(GrpcClient::goAway);
+        for (Channel channel : clients.values()) {
+            channel.closeFuture()
+                    .awaitUninterruptibly(
+                            deadline - services.clock().nanoTime(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    @Override
+    public void close() {
+        revocations.close();
+    }
+}

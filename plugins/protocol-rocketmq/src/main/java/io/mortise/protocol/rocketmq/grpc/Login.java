@@ -1,0 +1,142 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.protocol.rocketmq.grpc.transport.Call;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.security.Admission;
+import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.Security;
+import io.mortise.spi.security.SigningKey;
+import io.netty.util.AsciiString;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds out who makes each call of one connection: by the signature in its headers, else it is
+ * anonymous. Calls are let through in their order. Used on the loop.
+ */
+final class Login {
+    private static final AsciiString AUTHORIZATION = AsciiString.cached("authorization");
+    private static final AsciiString DATE_TIME = AsciiString.cached("x-mq-date-time");
+    private static final Pattern SIGNED =
+            Pattern.compile(
+                    "MQv2-HMAC-SHA1 +Credential=([^,/]++)[^,]*+, *+SignedHeaders=[^,]*+,"
+                            + " *+Signature=(\\p{XDigit}{40})");
+
+    private record Waiting(Call call, Security.AuthenticationCallback callback) {}
+
+    private final Security security;
+    private final Connection connection;
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private boolean asking;
+
+    // Of the last call that was let through.
+    private @Nullable Admission admission;
+    private String authorization = "";
+    private String dateTime = "";
+    private String accessKey = "";
+    private SigningKey key = (_, _) -> false;
+
+    Login(Security security, Connection connection) {
+        this.security = security;
+        this.connection = connection;
+    }
+
+    /**
+     * Tells {@code callback} on the loop, perhaps at once; not if the call ends before its turn.
+     */
+    void admit(Call call, Security.AuthenticationCallback callback) {
+        waiting.removeIf(each -> each.call.ended());
+        waiting.add(new Waiting(call, callback));
+        goOn();
+    }
+
+    /** The next call is judged anew. */
+    void forget() {
+        admission = null;
+        accessKey = "";
+    }
+
+    private void goOn() {
+        while (!asking && !waiting.isEmpty()) {
+            Waiting next = waiting.remove();
+            if (!next.call.ended()) {
+                judge(next.call.header(AUTHORIZATION), next.call.header(DATE_TIME), next.callback);
+            }
+        }
+    }
+
+    private void judge(String shown, String time, Security.AuthenticationCallback callback) {
+        if (admission != null
+                && shown.equals(authorization)
+                && (shown.isEmpty() || time.equals(dateTime))) {
+            callback.completed(admission, null);
+            return;
+        }
+        Matcher signed = SIGNED.matcher(shown);
+        if (!shown.isEmpty() && !signed.matches()) {
+            callback.completed(
+                    null,
+                    new Refusal(
+                            Reason.BAD_CREDENTIALS,
+                            "the header authorization is no MQv2-HMAC-SHA1 signature"));
+            return;
+        }
+        String user = shown.isEmpty() ? "" : signed.group(1);
+        Security.AuthenticationCallback judged =
+                (admitted, refusal) -> {
+                    if (admitted != null) {
+                        admission = admitted;
+                        authorization = shown;
+                        dateTime = time;
+                        accessKey = user;
+                    }
+                    callback.completed(admitted, refusal);
+                };
+        if (shown.isEmpty()) {
+            security.authenticate(
+                    credentials(null), connection.channel().eventLoop(), later(judged));
+            return;
+        }
+        byte[] signature = HexFormat.of().parseHex(signed.group(2));
+        byte[] text = time.getBytes(UTF_8);
+        if (user.equals(accessKey) && key.verifies(signature, ByteBuffer.wrap(text))) {
+            judged.completed(admission, null);
+        } else {
+            security.verify(
+                    credentials(user),
+                    signature,
+                    text,
+                    connection.channel().eventLoop(),
+                    later(judged));
+        }
+    }
+
+    /** Holds other calls back until the kernel has answered. */
+    private Security.AuthenticationCallback later(Security.AuthenticationCallback callback) {
+        asking = true;
+        return (admitted, refusal) -> {
+            asking = false;
+            if (admitted != null) {
+                key = security.signingKey(admitted.principal());
+            }
+            callback.completed(admitted, refusal);
+            goOn();
+        };
+    }
+
+    private Credentials credentials(@Nullable String user) {
+        return new Credentials(user, null, "", "rocketmq", connection.remote());
+    }
+}

@@ -1,0 +1,156 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc;
+
+import static io.mortise.protocol.rocketmq.grpc.StatusException.require;
+
+import io.mortise.protocol.rocketmq.core.Sender;
+import io.mortise.protocol.rocketmq.core.Sent;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.grpc.wire.Code;
+import io.mortise.protocol.rocketmq.grpc.wire.Message;
+import io.mortise.protocol.rocketmq.grpc.wire.MessageType;
+import io.mortise.protocol.rocketmq.grpc.wire.Requests;
+import io.mortise.protocol.rocketmq.grpc.wire.Responses;
+import io.mortise.protocol.rocketmq.grpc.wire.Status;
+import io.mortise.protocol.rocketmq.mapping.RocketMessage;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** What producers ask. */
+record ProducerMethods(Services services) {
+    /** Several messages are stored together or not at all, in the queue of the first. */
+    void send(Request request) {
+        List<Message> messages = Requests.SendMessage.read(request.bytes()).messages();
+        require(!messages.isEmpty(), Code.MESSAGE_CORRUPTED, "the request has no message");
+        Message first = messages.getFirst();
+        String name = first.topic().fullName();
+        Topic topic = services.catalog().find(request.caller(), Operation.WRITE, name);
+        MessageType type = GrpcMapping.typeOf(first);
+        if (topic != null
+                && !GrpcMapping.acceptedTypes(services.catalog().settings(topic)).contains(type)) {
+            throw new StatusException(
+                    Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                    "topic '%s' takes messages of type %s, not %s"
+                            .formatted(
+                                    name, services.catalog().settings(topic).messageType(), type));
+        }
+        List<RocketMessage> converted = convert(request, messages, type);
+        if (type == MessageType.TRANSACTION) {
+            request.session().produces(first.topic());
+        }
+        // Clients hash a message group each in their own way; the broker's choice is one for all.
+        int queueId =
+                type == MessageType.FIFO
+                                || topic == null
+                                || first.queueId() >= topic.partitionCount()
+                        ? Sender.ANY_QUEUE
+                        : first.queueId();
+        List<String> ids = messages.stream().map(Message::id).toList();
+        request.session()
+                .client()
+                .sender()
+                .send(
+                        request.caller(),
+                        name,
+                        queueId,
+                        converted,
+                        new Sender.Outcome() {
+                            @Override
+                            public void sent(Sent sent) {
+                                request.answer(Responses.sent(entries(ids, sent, type)));
+                            }
+
+                            @Override
+                            public void refused(Refusal refusal) {
+                                request.answer(StatusException.statusOf(refusal));
+                            }
+                        });
+    }
+
+    private List<RocketMessage> convert(Request request, List<Message> messages, MessageType type) {
+        Message first = messages.getFirst();
+        long now = services.clock().wallMillis();
+        int room = services.settings().maxMessageBytes();
+        List<RocketMessage> converted = new ArrayList<>(messages.size());
+        for (Message each : messages) {
+            require(
+                    each.topic().equals(first.topic())
+                            && each.group().equals(first.group())
+                            && GrpcMapping.typeOf(each) == type,
+                    Code.MESSAGE_CORRUPTED,
+                    "the messages of one request have one topic, type and message group");
+            if (each.deliveryMillis() - now > services.settings().maxDelayMillis()) {
+                throw new StatusException(
+                        Code.ILLEGAL_DELIVERY_TIME,
+                        "the longest delay is "
+                                + services.settings().maxDelayMillis() / 1000
+                                + " s (timerMaxDelaySec)");
+            }
+            RocketMessage message =
+                    GrpcMapping.fromClient(each, request.session().client().remote(), now, room);
+            room -= message.body().length;
+            if (room < 0) {
+                throw new StatusException(
+                        Code.MESSAGE_BODY_TOO_LARGE,
+                        "a request has bodies of at most "
+                                + services.settings().maxMessageBytes()
+                                + " bytes (maxMessageSize)");
+            }
+            converted.add(message);
+        }
+        return converted;
+    }
+
+    private static List<Responses.Sent> entries(List<String> ids, Sent sent, MessageType type) {
+        String transactionId = type == MessageType.TRANSACTION ? Long.toString(sent.offset()) : "";
+        List<Responses.Sent> entries = new ArrayList<>(ids.size());
+        for (String id : ids) {
+            long offset = sent.held() ? 0 : sent.offset() + entries.size();
+            entries.add(
+                    new Responses.Sent(
+                            Status.OK,
+                            id,
+                            transactionId,
+                            offset,
+                            Objects.requireNonNullElse(sent.recallHandle(), "")));
+        }
+        return entries;
+    }
+
+    void endTransaction(Request request) {
+        var end = Requests.EndTransaction.read(request.bytes());
+        String name = end.topic().fullName();
+        services.catalog().require(request.caller(), Operation.WRITE, name);
+        require(
+                end.transactionId().matches("[0-9]{1,18}"),
+                Code.INVALID_TRANSACTION_ID,
+                "that is no transaction id of this broker");
+        if (!end.commit() && !end.rollback()) {
+            request.answer(Status.OK); // the producer is asked again
+            return;
+        }
+        // As in RocketMQ it is no fault to come second: a check-back may have decided meanwhile.
+        request.answer(
+                services.halfMessages()
+                        .end(
+                                request.caller(),
+                                name,
+                                Long.parseLong(end.transactionId()),
+                                end.commit())
+                        .thenApply(_ -> Responses.status(Status.OK)));
+    }
+
+    void recall(Request request) {
+        var recall = Requests.RecallMessage.read(request.bytes());
+        request.answer(
+                services.delays()
+                        .recall(request.caller(), recall.topic().fullName(), recall.handle())
+                        .thenApply(Responses::text));
+    }
+}

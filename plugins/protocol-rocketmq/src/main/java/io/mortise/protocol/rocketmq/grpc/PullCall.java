@@ -1,0 +1,125 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc;
+
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.grpc.wire.Requests;
+import io.mortise.protocol.rocketmq.grpc.wire.Responses;
+import io.mortise.protocol.rocketmq.grpc.wire.Status;
+import io.mortise.protocol.rocketmq.mapping.Filter;
+import io.mortise.protocol.rocketmq.mapping.MessageMapping;
+import io.mortise.protocol.rocketmq.mapping.RocketMessage;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Records;
+import io.mortise.spi.broker.StoredMessage;
+import io.netty.util.concurrent.ScheduledFuture;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** One PullMessage, until it has messages or its time is up. Used on its loop. */
+final class PullCall implements Records.Visitor {
+    private static final int MOST_BYTES = 1024 * 1024;
+
+    private final Services services;
+    private final Request request;
+    private final Requests.PullMessage pull;
+    private final Partition partition;
+    private final Filter filter;
+    private final Records.Reader reader;
+    private final List<byte[]> found = new ArrayList<>();
+    private long offset;
+    private long bytes;
+    private boolean reading;
+    private boolean late;
+
+    PullCall(
+            Services services,
+            Request request,
+            Requests.PullMessage pull,
+            Partition partition,
+            Filter filter) {
+        this.services = services;
+        this.request = request;
+        this.pull = pull;
+        this.partition = partition;
+        this.filter = filter;
+        this.reader = services.records().reader(partition, request.loop());
+        this.offset = pull.offset();
+    }
+
+    void start(long waitMillis) {
+        Registration watch =
+                partition.onAdvance(Partition.Visibility.STABLE, request.loop(), _ -> goOn());
+        ScheduledFuture<?> timeout =
+                request.loop()
+                        .schedule(
+                                () -> {
+                                    late = true;
+                                    goOn();
+                                },
+                                waitMillis,
+                                TimeUnit.MILLISECONDS);
+        request.call()
+                .onEnd(
+                        () -> {
+                            watch.close();
+                            timeout.cancel(false);
+                            reader.close();
+                        });
+        goOn();
+    }
+
+    private void goOn() {
+        if (reading || request.call().ended()) {
+            return;
+        }
+        if (late || !found.isEmpty()) {
+            request.call()
+                    .send(Responses.status(found.isEmpty() ? PopMethods.NO_MESSAGE : Status.OK));
+            found.forEach(request.call()::send);
+            services.traffic().deliveries().add(found.size());
+            request.answer(Responses.nextOffset(offset));
+        } else if (offset < partition.lastStableOffset()) {
+            reading = true;
+            reader.read(offset, MOST_BYTES, this);
+        }
+    }
+
+    @Override
+    public boolean visit(StoredMessage stored) {
+        if (found.size() >= pull.batchSize() || bytes >= MOST_BYTES) {
+            return false;
+        }
+        if (filter.selects(stored)) {
+            RocketMessage message = MessageMapping.message(stored);
+            found.add(
+                    GrpcMapping.response(
+                            request,
+                            pull.queue().topic(),
+                            partition.topic(),
+                            partition.index(),
+                            message,
+                            GrpcMapping.stored(
+                                    message, stored.offset(), stored.timestampMillis())));
+            bytes += found.getLast().length;
+        }
+        return true;
+    }
+
+    @Override
+    public void ended(long nextOffset, @Nullable Refusal refusal) {
+        reading = false;
+        offset = nextOffset;
+        if (refusal != null && found.isEmpty()) {
+            request.answer(StatusException.statusOf(refusal));
+        } else {
+            request.loop().execute(this::goOn); // others get their turn between two reads
+        }
+    }
+}

@@ -1,0 +1,145 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc.transport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HexFormat;
+import java.util.concurrent.TimeUnit;
+
+/** One call, which is one stream of HTTP/2. Used on the connection's loop. */
+public final class Call {
+    /** Before each message: whether it is compressed, and its length. */
+    static final int PREFIX_BYTES = 5;
+
+    private static final AsciiString OK = AsciiString.cached("200");
+    private static final AsciiString GRPC_STATUS = AsciiString.cached("grpc-status");
+    private static final AsciiString GRPC_TIMEOUT = AsciiString.cached("grpc-timeout");
+    private static final int MOST_DESCRIPTION_BYTES = 1024;
+
+    private final GrpcConnection connection;
+    private final int stream;
+    private final Http2Headers headers;
+    private @Nullable Runnable onEnd;
+    private boolean begun;
+    private boolean ended;
+
+    Call(GrpcConnection connection, int stream, Http2Headers headers) {
+        this.connection = connection;
+        this.stream = stream;
+        this.headers = headers;
+    }
+
+    /** Service and method, as {@code /package.Service/Method}. */
+    public String path() {
+        return String.valueOf(headers.path());
+    }
+
+    /** A header of the request, or the empty text. */
+    public String header(AsciiString name) {
+        CharSequence value = headers.get(name);
+        return value == null ? "" : value.toString();
+    }
+
+    /**
+     * How long the client said it waits, from the call's start; {@link Long#MAX_VALUE} if it did
+     * not.
+     */
+    public long timeoutMillis() {
+        String text = header(GRPC_TIMEOUT);
+        int last = text.length() - 1;
+        try {
+            long amount = Long.parseUnsignedLong(text, 0, Math.max(0, last), 10);
+            return switch (text.charAt(last)) {
+                case 'H' -> TimeUnit.HOURS.toMillis(amount);
+                case 'M' -> TimeUnit.MINUTES.toMillis(amount);
+                case 'S' -> TimeUnit.SECONDS.toMillis(amount);
+                case 'm' -> amount;
+                case 'u' -> TimeUnit.MICROSECONDS.toMillis(amount);
+                case 'n' -> TimeUnit.NANOSECONDS.toMillis(amount);
+                default -> Long.MAX_VALUE;
+            };
+        } catch (NumberFormatException none) {
+            return Long.MAX_VALUE;
+        }
+    }
+
+    /** Whether it was finished, cancelled by the client, or lost with its connection. */
+    public boolean ended() {
+        return ended;
+    }
+
+    /** Runs {@code task} once when it has {@linkplain #ended ended}, instead of an earlier task. */
+    public void onEnd(Runnable task) {
+        if (ended) {
+            task.run();
+        } else {
+            onEnd = task;
+        }
+    }
+
+    /** Sends a message, unless the call has ended. The array is not to be changed afterwards. */
+    public void send(byte[] message) {
+        if (ended) {
+            return;
+        }
+        if (!begun) {
+            begun = true;
+            connection.write(stream, responseHeaders(), false);
+        }
+        connection.write(stream, message);
+    }
+
+    /** Ends the call well, unless it has ended. */
+    public void finish() {
+        finish(GrpcStatus.OK, "");
+    }
+
+    /** Ends the call, unless it has ended. */
+    public void finish(GrpcStatus status, String description) {
+        if (ended) {
+            return;
+        }
+        Http2Headers trailers = begun ? new DefaultHttp2Headers(false, 2) : responseHeaders();
+        trailers.add(GRPC_STATUS, status.code());
+        if (!description.isEmpty()) {
+            trailers.add("grpc-message", percentEncoded(description));
+        }
+        end();
+        connection.write(stream, trailers, true);
+    }
+
+    void end() {
+        Runnable task = onEnd;
+        ended = true;
+        onEnd = null;
+        if (task != null) {
+            task.run();
+        }
+    }
+
+    private static Http2Headers responseHeaders() {
+        return new DefaultHttp2Headers(false, 4)
+                .status(OK)
+                .add(GrpcConnection.CONTENT_TYPE, GrpcConnection.GRPC);
+    }
+
+    private static String percentEncoded(String text) {
+        var encoded = new StringBuilder();
+        byte[] bytes = text.getBytes(UTF_8);
+        for (int i = 0; i < Math.min(bytes.length, MOST_DESCRIPTION_BYTES); i++) {
+            if (bytes[i] >= ' ' && bytes[i] <= '~' && bytes[i] != '%') {
+                encoded.append((char) bytes[i]);
+            } else {
+                encoded.append('%').append(HexFormat.of().toHexDigits(bytes[i]));
+            }
+        }
+        return encoded.toString();
+    }
+}

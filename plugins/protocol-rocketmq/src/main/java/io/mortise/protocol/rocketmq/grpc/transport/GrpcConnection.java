@@ -1,0 +1,241 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc.transport;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionDecoder;
+import io.netty.handler.codec.http2.Http2ConnectionEncoder;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameAdapter;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.AsciiString;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+
+/**
+ * The calls of one HTTP/2 connection. Closing its channel sends GOAWAY and gives calls a second to
+ * end. Used on its loop.
+ */
+public final class GrpcConnection {
+    static final AsciiString CONTENT_TYPE = AsciiString.cached("content-type");
+    static final AsciiString GRPC = AsciiString.cached("application/grpc");
+
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcConnection.class);
+    private static final AsciiString POST = AsciiString.cached("POST");
+    private static final int MOST_CALLS = 1024;
+    private static final int MOST_HEADER_BYTES = 16 * 1024;
+    private static final int WINDOW_BYTES = 1024 * 1024;
+
+    /** Of requests that are not answered yet, and likewise of answers that are not read yet. */
+    private static final long MOST_WAITING_BYTES = 64 * 1024 * 1024;
+
+    /** A client that stops cancels all its calls at once; Netty's default is 200 in 30 s. */
+    private static final int MOST_RESETS = 8 * MOST_CALLS;
+
+    private final Channel channel;
+    private final int mostRequestBytes;
+    private final LongConsumer sentBytes;
+    private final Function<Call, CallListener> service;
+    private final Http2ConnectionHandler http2;
+    private final IntObjectMap<Stream> streams = new IntObjectHashMap<>();
+    private final ChannelHandlerContext ctx;
+    private final Runnable flush = this::flush;
+    private boolean flushDue;
+    private long requestBytes;
+    private long unsentBytes;
+
+    private static final class Stream {
+        final RequestReader reader;
+        long requestBytes;
+
+        Stream(RequestReader reader) {
+            this.reader = reader;
+        }
+    }
+
+    /**
+     * Adds the handler of HTTP/2, which sends its settings at once: call it when TLS is in place.
+     *
+     * @param sentBytes told the size of each message that is sent
+     * @param service begins each call
+     */
+    public GrpcConnection(
+            Channel channel,
+            int mostRequestBytes,
+            LongConsumer sentBytes,
+            Function<Call, CallListener> service) {
+        this.channel = channel;
+        this.mostRequestBytes = mostRequestBytes;
+        this.sentBytes = sentBytes;
+        this.service = service;
+        this.http2 = new Builder().handler(new Frames());
+        http2.connection()
+                .addListener(
+                        new Http2ConnectionAdapter() {
+                            @Override
+                            public void onStreamClosed(Http2Stream stream) {
+                                closed(stream.id());
+                            }
+                        });
+        this.ctx = channel.pipeline().addLast(http2).context(http2);
+    }
+
+    /** Whether the client is so far behind with reading that it should be sent no more messages. */
+    public boolean congested() {
+        return unsentBytes > MOST_WAITING_BYTES;
+    }
+
+    void write(int stream, Http2Headers headers, boolean last) {
+        http2.encoder().writeHeaders(ctx, stream, headers, 0, last, ctx.newPromise());
+        flushSoon();
+    }
+
+    void write(int stream, byte[] message) {
+        int length = message.length;
+        ByteBuf framed = ctx.alloc().ioBuffer(Call.PREFIX_BYTES + length);
+        framed.writeByte(0).writeInt(length).writeBytes(message);
+        unsentBytes += length;
+        sentBytes.accept(length);
+        http2.encoder()
+                .writeData(ctx, stream, framed, 0, false, ctx.newPromise())
+                .addListener(_ -> unsentBytes -= length);
+        flushSoon();
+    }
+
+    /** All answers of one turn of the loop go out in one write. */
+    private void flushSoon() {
+        if (!flushDue) {
+            flushDue = true;
+            channel.eventLoop().execute(flush);
+        }
+    }
+
+    private void flush() {
+        flushDue = false;
+        channel.flush();
+    }
+
+    private void open(int id, Http2Headers headers) {
+        CharSequence type = headers.get(CONTENT_TYPE);
+        if (!POST.contentEquals(headers.method())
+                || type == null
+                || !AsciiString.of(type).startsWith(GRPC)) {
+            write(id, new DefaultHttp2Headers().status("415"), true);
+            return;
+        }
+        var call = new Call(this, id, headers);
+        streams.put(id, new Stream(new RequestReader(call, service.apply(call), mostRequestBytes)));
+    }
+
+    private void read(int id, ByteBuf data, boolean last) {
+        Stream stream = streams.get(id);
+        if (stream == null || stream.reader.call().ended()) {
+            return;
+        }
+        Call call = stream.reader.call();
+        if (requestBytes + data.readableBytes()
+                > Math.max(MOST_WAITING_BYTES, 2L * mostRequestBytes)) {
+            call.finish(
+                    GrpcStatus.RESOURCE_EXHAUSTED,
+                    "too many bytes of this connection wait for their answers");
+        }
+        try {
+            stream.reader.read(data);
+            if (last) {
+                stream.reader.halfClosed();
+            }
+        } catch (RuntimeException bug) {
+            LOG.error("A call of {} failed", call.path(), bug);
+            call.finish(GrpcStatus.INTERNAL, "the broker failed; its log says why");
+        }
+        if (streams.containsKey(id)) {
+            requestBytes += stream.reader.heldBytes() - stream.requestBytes;
+            stream.requestBytes = stream.reader.heldBytes();
+        }
+    }
+
+    private void closed(int id) {
+        Stream stream = streams.remove(id);
+        if (stream != null) {
+            requestBytes -= stream.requestBytes;
+            stream.reader.call().end();
+        }
+    }
+
+    private final class Frames extends Http2FrameAdapter {
+        @Override
+        public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings)
+                throws Http2Exception {
+            Http2Stream whole = http2.connection().connectionStream();
+            var flow = http2.decoder().flowController();
+            flow.incrementWindowSize(
+                    whole, Math.max(0, WINDOW_BYTES - flow.initialWindowSize(whole)));
+        }
+
+        @Override
+        public void onHeadersRead(
+                ChannelHandlerContext context,
+                int id,
+                Http2Headers headers,
+                int dependency,
+                short weight,
+                boolean exclusive,
+                int padding,
+                boolean last) {
+            if (headers.method() != null && !streams.containsKey(id)) {
+                open(id, headers);
+            }
+            if (last) {
+                read(id, Unpooled.EMPTY_BUFFER, true);
+            }
+        }
+
+        @Override
+        public int onDataRead(
+                ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean last) {
+            int consumed = data.readableBytes() + padding;
+            read(id, data, last);
+            return consumed;
+        }
+    }
+
+    private static final class Builder
+            extends AbstractHttp2ConnectionHandlerBuilder<Http2ConnectionHandler, Builder> {
+        Http2ConnectionHandler handler(Frames frames) {
+            server(true);
+            initialSettings(
+                    new Http2Settings()
+                            .maxConcurrentStreams(MOST_CALLS)
+                            .maxHeaderListSize(MOST_HEADER_BYTES)
+                            .initialWindowSize(WINDOW_BYTES));
+            decoderEnforceMaxRstFramesPerWindow(MOST_RESETS, 30);
+            encoderEnforceMaxRstFramesPerWindow(MOST_RESETS, 30);
+            gracefulShutdownTimeoutMillis(1000);
+            frameListener(frames);
+            return build();
+        }
+
+        @Override
+        protected Http2ConnectionHandler build(
+                Http2ConnectionDecoder decoder,
+                Http2ConnectionEncoder encoder,
+                Http2Settings settings) {
+            return new Http2ConnectionHandler(decoder, encoder, settings) {};
+        }
+    }
+}

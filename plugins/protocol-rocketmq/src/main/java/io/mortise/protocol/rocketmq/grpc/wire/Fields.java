@@ -1,0 +1,155 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc.wire;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * The fields of one message of Protocol Buffers, by number. Messages within are read when they are
+ * asked for, so nothing recurses on a client's word. A field that is absent has its default; of one
+ * that is repeated the last counts. Every method throws {@link MalformedMessageException}.
+ */
+final class Fields {
+    private static final int MOST_FIELDS = 16_384;
+    private static final long MOST_SECONDS = 315_576_000_000L;
+
+    private int[] numbers = new int[8];
+
+    /** Each a Long or a ByteString. */
+    private Object[] values = new Object[8];
+
+    private int count;
+
+    private Fields(ByteString bytes) {
+        CodedInputStream in = bytes.newCodedInput();
+        in.enableAliasing(true);
+        try {
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                int number = WireFormat.getTagFieldNumber(tag);
+                switch (WireFormat.getTagWireType(tag)) {
+                    case WireFormat.WIRETYPE_VARINT -> add(number, in.readInt64());
+                    case WireFormat.WIRETYPE_LENGTH_DELIMITED -> add(number, in.readBytes());
+                    case WireFormat.WIRETYPE_FIXED32 -> add(number, (long) in.readFixed32());
+                    case WireFormat.WIRETYPE_FIXED64 -> add(number, in.readFixed64());
+                    default ->
+                            throw new MalformedMessageException(
+                                    "field " + number + " has no type of proto3");
+                }
+            }
+        } catch (IOException broken) {
+            throw new MalformedMessageException(broken.getMessage());
+        }
+    }
+
+    /** Reads bytes that nobody changes any more. */
+    static Fields of(byte[] bytes) {
+        return new Fields(UnsafeByteOperations.unsafeWrap(bytes));
+    }
+
+    private void add(int number, Object value) {
+        if (count == MOST_FIELDS) {
+            throw new MalformedMessageException("a message has at most " + MOST_FIELDS + " fields");
+        }
+        if (count == numbers.length) {
+            numbers = Arrays.copyOf(numbers, 2 * count);
+            values = Arrays.copyOf(values, 2 * count);
+        }
+        numbers[count] = number;
+        values[count++] = value;
+    }
+
+    private int last(int number) {
+        int at = count - 1;
+        while (at >= 0 && numbers[at] != number) {
+            at--;
+        }
+        return at;
+    }
+
+    boolean has(int number) {
+        return last(number) >= 0;
+    }
+
+    long int64(int number) {
+        int at = last(number);
+        if (at < 0) {
+            return 0;
+        }
+        if (values[at] instanceof Long value) {
+            return value;
+        }
+        throw new MalformedMessageException("field " + number + " is no number");
+    }
+
+    int int32(int number) {
+        return (int) int64(number);
+    }
+
+    boolean flag(int number) {
+        return int64(number) != 0;
+    }
+
+    ByteString bytes(int number) {
+        int at = last(number);
+        return at < 0 ? ByteString.EMPTY : bytesAt(at);
+    }
+
+    String text(int number) {
+        return text(bytes(number));
+    }
+
+    Fields message(int number) {
+        return new Fields(bytes(number));
+    }
+
+    /** A Duration, or a Timestamp since 1970, in milliseconds; -1 if it is absent. */
+    long millis(int number) {
+        if (!has(number)) {
+            return -1;
+        }
+        Fields time = message(number);
+        return Math.clamp(time.int64(1), -MOST_SECONDS, MOST_SECONDS) * 1000
+                + time.int32(2) / 1_000_000;
+    }
+
+    List<String> texts(int number) {
+        return each(number, Fields::text);
+    }
+
+    <T> List<T> messages(int number, Function<Fields, T> reader) {
+        return each(number, bytes -> reader.apply(new Fields(bytes)));
+    }
+
+    private <T> List<T> each(int number, Function<ByteString, T> reader) {
+        List<T> all = new ArrayList<>();
+        for (int at = 0; at < count; at++) {
+            if (numbers[at] == number) {
+                all.add(reader.apply(bytesAt(at)));
+            }
+        }
+        return all;
+    }
+
+    private ByteString bytesAt(int at) {
+        if (values[at] instanceof ByteString value) {
+            return value;
+        }
+        throw new MalformedMessageException("field " + numbers[at] + " is a number");
+    }
+
+    private static String text(ByteString bytes) {
+        if (!bytes.isValidUtf8()) {
+            throw new MalformedMessageException("a text is not UTF-8");
+        }
+        return bytes.toStringUtf8();
+    }
+}

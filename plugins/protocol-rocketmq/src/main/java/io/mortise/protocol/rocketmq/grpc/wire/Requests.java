@@ -1,0 +1,189 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc.wire;
+
+import java.util.List;
+
+/**
+ * What clients ask. Times are milliseconds, and -1 if absent. Each {@code read} takes bytes that
+ * nobody changes any more, and throws {@link MalformedMessageException}.
+ */
+public final class Requests {
+    private static final int SQL = 2;
+
+    private Requests() {}
+
+    /** One queue of a topic; -1 for whichever. */
+    public record MessageQueue(Resource topic, int id) {
+        static MessageQueue read(Fields fields) {
+            return new MessageQueue(Resource.read(fields.message(1)), fields.int32(2));
+        }
+    }
+
+    /** Tags, or a condition in SQL92. */
+    public record FilterExpression(boolean sql, String expression) {
+        static FilterExpression read(Fields fields) {
+            return new FilterExpression(fields.int32(1) == SQL, fields.text(2));
+        }
+    }
+
+    public record QueryRoute(Resource topic, Endpoints endpoints) {
+        public static QueryRoute read(byte[] bytes) {
+            Fields fields = Fields.of(bytes);
+            return new QueryRoute(Resource.read(fields.message(1)), new Endpoints(fields.bytes(2)));
+        }
+    }
+
+    public record QueryAssignment(Resource topic, Resource group, Endpoints endpoints) {
+        public static QueryAssignment read(byte[] bytes) {
+            Fields fields = Fields.of(bytes);
+            return new QueryAssignment(
+                    Resource.read(fields.message(1)),
+                    Resource.read(fields.message(2)),
+                    new Endpoints(fields.bytes(3)));
+        }
+    }
+
+    /** Also a notice of termination, which has no type. A producer's group has an empty name. */
+    public record Heartbeat(Resource group, ClientType type) {
+        public static Heartbeat read(byte[] bytes) {
+            Fields fields = Fields.of(bytes);
+            return new Heartbeat(Resource.read(fields.message(1)), ClientType.of(fields.int32(2)));
+        }
+    }
+
+    public record SendMessage(List<Message> messages) {
+        public static SendMessage read(byte[] bytes) {
+            return new SendMessage(Fields.of(bytes).messages(1, Message::read));
+        }
+    }
+
+    /**
+     * A message stays invisible for {@code invisibleMillis}, or with {@code autoRenew} while its
+     * client is there.
+     */
+    public record ReceiveMessage(
+            Resource group,
+            Resource topic,
+            FilterExpression filter,
+            int batchSize,
+            long invisibleMillis,
+            boolean autoRenew,
+            long pollMillis,
+            String attemptId) {
+        public static ReceiveMessage read(byte[] bytes) {
+            Fields fields = Fields.of(bytes);
+            return new ReceiveMessage(
+                    Resource.read(fields.message(1)),
+                    MessageQueue.read(fields.message(2)).topic(),
+                    FilterExpression.read(fields.message(3)),
+                    fields.int32(4),
+                    fields.millis(5),
+                    fields.flag(6),
+                    fields.millis(7),
+                    fields.text(8));
+        }
+    }
+
+    /** A message that a consumer has. */
+    public record Handle(String messageId, String receiptHandle) {}
+
+    public record AckMessage(Resource group, Resource topic, List<Handle> entries) {
+        public static AckMessage read(byte[] bytes) {
+            Fields fields = Fields.of(bytes);
+            return new AckMessage(
+                    Resource.read(fields.message(1)),
+                    Resource.read(fields.message(2)),
+                    fields.messages(3, entry -> new Handle(entry.text(1), entry.text(2))));
+        }
+    }
+
+    public record ForwardToDeadLetterQueue(Resource group, Resource topic, String receiptHandle) {
+        public static ForwardToDeadLetterQueue read(byte[] bytes) {
+            Fields fields = Fields.of(bytes);
+            return new ForwardToDeadLetterQueue(
+                    Resource.read(fields.message(1)),
+                    Resource.read(fields.message(2)),
+                    fields.text(3));
+        }
+    }
+
+    public record ChangeInvisibleDuration(
+            Resource group, Resource topic, String receiptHandle, long invisibleMillis) {
+        public static ChangeInvisibleDuration read(byte[] bytes) {
+            Fields fields = Fields.of(bytes);
+            return new ChangeInvisibleDuration(
+                    Resource.read(fields.message(1)),
+                    Resource.read(fields.message(2)),
+                    fields.text(3),
+                    fields.millis(4));
+        }
+    }
+
+    /** With neither {@code commit} nor {@code rollback} the producer does not know yet. */
+    public record EndTransaction(
+            Resource topic,
+            String messageId,
+            String transactionId,
+            boolean commit,
+            boolean rollback) {
+        public static EndTransaction read(byte[] bytes) {
+            Fields fields = Fields.of(bytes);
+            return new EndTransaction(
+                    Resource.read(fields.message(1)),
+                    fields.text(2),
+                    fields.text(3),
+                    fields.int32(4) == 1,
+                    fields.int32(4) == 2);
+        }
+    }
+
+    public record RecallMessage(Resource topic, String handle) {
+        public static RecallMessage read(byte[] bytes) {
+            Fields fields = Fields.of(bytes);
+            return new RecallMessage(Resource.read(fields.message(1)), fields.text(2));
+        }
+    }
+
+    public record PullMessage(
+            Resource group,
+            MessageQueue queue,
+            long offset,
+            int batchSize,
+            FilterExpression filter,
+            long pollMillis) {
+        public static PullMessage read(byte[] bytes) {
+            Fields fields = Fields.of(bytes);
+            return new PullMessage(
+                    Resource.read(fields.message(1)),
+                    MessageQueue.read(fields.message(2)),
+                    fields.int64(3),
+                    fields.int32(4),
+                    FilterExpression.read(fields.message(5)),
+                    fields.millis(6));
+        }
+    }
+
+    /** Of UpdateOffset, and of GetOffset, which has no offset. */
+    public record GroupOffset(Resource group, MessageQueue queue, long offset) {
+        public static GroupOffset read(byte[] bytes) {
+            Fields fields = Fields.of(bytes);
+            return new GroupOffset(
+                    Resource.read(fields.message(1)),
+                    MessageQueue.read(fields.message(2)),
+                    fields.int64(3));
+        }
+    }
+
+    public record QueryOffset(MessageQueue queue, int policy, long timestampMillis) {
+        public static final int BEGINNING = 0;
+        public static final int END = 1;
+        public static final int TIMESTAMP = 2;
+
+        public static QueryOffset read(byte[] bytes) {
+            Fields fields = Fields.of(bytes);
+            return new QueryOffset(
+                    MessageQueue.read(fields.message(1)), fields.int32(2), fields.millis(3));
+        }
+    }
+}

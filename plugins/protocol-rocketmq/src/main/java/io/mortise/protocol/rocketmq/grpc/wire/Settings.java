@@ -1,0 +1,92 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc.wire;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * What a client says of itself on its telemetry stream.
+ *
+ * @param topics that a producer sends to
+ * @param group of a consumer; a producer's has an empty name
+ */
+public record Settings(
+        ClientType type,
+        List<Resource> topics,
+        Resource group,
+        List<Subscription> subscriptions,
+        String version) {
+    private static final int PUBLISHING = 5;
+    private static final int SUBSCRIPTION = 6;
+
+    /** A topic that a consumer reads. */
+    public record Subscription(Resource topic, Requests.FilterExpression filter) {}
+
+    /**
+     * The settings in a telemetry command; null if it is another one.
+     *
+     * @throws MalformedMessageException it cannot be read
+     */
+    public static @Nullable Settings read(byte[] command) {
+        Fields outer = Fields.of(command);
+        if (!outer.has(2)) {
+            return null;
+        }
+        Fields fields = outer.message(2);
+        Fields subscription = fields.message(SUBSCRIPTION);
+        return new Settings(
+                ClientType.of(fields.int32(1)),
+                fields.message(PUBLISHING).messages(1, Resource::read),
+                Resource.read(subscription.message(1)),
+                subscription.messages(
+                        2,
+                        entry ->
+                                new Subscription(
+                                        Resource.read(entry.message(1)),
+                                        Requests.FilterExpression.read(entry.message(2)))),
+                fields.message(7).text(2));
+    }
+
+    /** The broker's answer to a producer: three attempts at a send, 10 ms to 1 s apart. */
+    public byte[] ofProducer(int maxBodyBytes) {
+        var backoff = new Encoder().millis(1, 10).millis(2, 1000).fraction(3, 2);
+        var publishing = new Encoder();
+        topics.forEach(topic -> publishing.message(1, topic.write()));
+        publishing.number(2, maxBodyBytes).flag(3, true);
+        return answer(new Encoder().number(1, 3).message(2, backoff), PUBLISHING, publishing);
+    }
+
+    /**
+     * The broker's answer to a consumer.
+     *
+     * @param retryMillis the wait before each retry; the last holds for all later ones
+     */
+    public byte[] ofConsumer(
+            boolean fifo, int maxAttempts, List<Long> retryMillis, int batchSize, long pollMillis) {
+        var backoff = new Encoder();
+        retryMillis.forEach(millis -> backoff.millis(1, millis));
+        var subscription =
+                new Encoder()
+                        .message(1, group.write())
+                        .flag(3, fifo)
+                        .number(4, batchSize)
+                        .millis(5, pollMillis);
+        return answer(
+                new Encoder().number(1, maxAttempts).message(3, backoff),
+                SUBSCRIPTION,
+                subscription);
+    }
+
+    private byte[] answer(Encoder retries, int number, Encoder role) {
+        var noMetrics = new Encoder().flag(1, false);
+        var settings =
+                new Encoder()
+                        .number(1, type.number())
+                        .message(3, retries)
+                        .message(number, role)
+                        .message(8, noMetrics);
+        return Responses.of(Status.OK).message(2, settings).toBytes();
+    }
+}

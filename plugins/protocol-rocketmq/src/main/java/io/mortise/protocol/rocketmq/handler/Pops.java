@@ -1,0 +1,270 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.handler;
+
+import io.mortise.protocol.rocketmq.codec.Fields;
+import io.mortise.protocol.rocketmq.codec.ResponseCode;
+import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.mapping.Filter;
+import io.mortise.protocol.rocketmq.mapping.MessageIds;
+import io.mortise.protocol.rocketmq.mapping.StoredForm;
+import io.mortise.protocol.rocketmq.pop.Poll;
+import io.mortise.protocol.rocketmq.pop.PopQueues;
+import io.mortise.protocol.rocketmq.pop.Popped;
+import io.mortise.protocol.rocketmq.pop.Receipt;
+import io.mortise.protocol.rocketmq.session.Rejection;
+import io.mortise.protocol.rocketmq.session.Request;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** POP by remoting: taking messages, acknowledging them and changing their invisible time. */
+final class Pops {
+    /** The value of {@code initMode} for the first message. */
+    private static final int FROM_MIN = 0;
+
+    /** Of one request, each entry's bits together. */
+    private static final int MOST_ACKNOWLEDGED = 65_536;
+
+    private final Services services;
+    private final PopQueues queues;
+
+    Pops(Remoting remoting) {
+        this.services = remoting.services();
+        this.queues = remoting.pop();
+    }
+
+    /** Messages come from every queue of the topic, whichever one is asked for. */
+    void pop(Request request) {
+        Fields fields = request.fields();
+        GroupId group = group(request, fields.text("consumerGroup"));
+        if (!services.groups().requireConsuming(group).consumeMessageOrderly()
+                && fields.flag("order", false)) {
+            throw new Rejection(
+                    ResponseCode.INVALID_PARAMETER,
+                    "to pop in order, set consumeMessageOrderly on group '"
+                            + group.name()
+                            + "' (updateSubGroup -o true)");
+        }
+        Topic topic = topic(request, fields.text("topic"));
+        long invisibleMillis = invisibleMillis(fields, 1);
+        boolean earliest = fields.integer("initMode", -1) == FROM_MIN;
+        if (!request.connection().takesMessages()) {
+            throw new Rejection(
+                    ResponseCode.POLLING_FULL,
+                    "the client has not read the answers that it was sent");
+        }
+        var waiting = new Waiting(request, topic);
+        var poll =
+                new Poll(
+                        request.connection().loop(),
+                        filter(fields),
+                        fields.integer("maxMsgNums"),
+                        fields.number("pollTime", 0),
+                        waiting);
+        waiting.open = request.connection().whileOpen(poll::giveUp);
+        request.forgetCommand();
+        queues.poll(group, topic, earliest, poll.invisibleFor(invisibleMillis));
+    }
+
+    private Filter filter(Fields fields) {
+        try {
+            return Filter.of(
+                    fields.text("expType", ""), fields.text("exp", ""), services.records());
+        } catch (RefusedException wrong) {
+            throw new Rejection(ResponseCode.SUBSCRIPTION_PARSE_FAILED, wrong.refusal().message());
+        }
+    }
+
+    private static final class Waiting implements Poll.Answer {
+        private final Request request;
+        private final Topic topic;
+        private Registration open = () -> {};
+
+        Waiting(Request request, Topic topic) {
+            this.request = request;
+            this.topic = topic;
+        }
+
+        @Override
+        public void completed(List<Popped> messages, @Nullable Refusal refusal) {
+            open.close();
+            if (!messages.isEmpty()) {
+                found(messages);
+            } else if (refusal != null) {
+                request.refuse(refusal);
+            } else {
+                request.answer(
+                        ResponseCode.POLLING_TIMEOUT,
+                        "no new message",
+                        Unpooled.EMPTY_BUFFER,
+                        "popTime",
+                        0,
+                        "invisibleTime",
+                        0,
+                        "reviveQid",
+                        0,
+                        "restNum",
+                        0);
+            }
+        }
+
+        private void found(List<Popped> messages) {
+            ByteBuf body = request.connection().connection().channel().alloc().buffer();
+            StoredForm form = request.connection().readers().form(topic);
+            for (Popped each : messages) {
+                Receipt at = each.receipt();
+                form.write(
+                        body,
+                        at.partition(),
+                        at.offset(),
+                        MessageIds.position(topic, at.partition(), at.offset()),
+                        each.storeMillis(),
+                        each.message().reconsumed(each.returns()));
+            }
+            // Of these and each message's place, the client makes its receipts.
+            Receipt first = messages.getFirst().receipt();
+            request.answer(
+                    ResponseCode.SUCCESS,
+                    "FOUND",
+                    body,
+                    "popTime",
+                    first.popMillis(),
+                    "invisibleTime",
+                    first.invisibleMillis(),
+                    "reviveQid",
+                    0,
+                    "restNum",
+                    0);
+        }
+    }
+
+    void acknowledge(Request request) {
+        Fields fields = request.fields();
+        request.after(
+                queues.acknowledge(
+                        group(request, fields.text("consumerGroup")),
+                        topic(request, fields.text("topic")),
+                        receipt(fields)),
+                done -> {
+                    if (!done) {
+                        throw stale();
+                    }
+                    request.reply();
+                });
+    }
+
+    /** The answer cannot tell entries apart: what became visible again is passed over. */
+    void acknowledgeBatch(Request request) {
+        List<CompletionStage<?>> all = new ArrayList<>();
+        for (Fields entry : request.json().objects("acks")) {
+            GroupId group = group(request, entry.text("c"));
+            Topic topic = topic(request, entry.text("t"));
+            BitSet offsets = bits(entry.text("b"));
+            if (all.size() + offsets.cardinality() > MOST_ACKNOWLEDGED) {
+                throw new Rejection(
+                        ResponseCode.INVALID_PARAMETER,
+                        "one request acknowledges at most " + MOST_ACKNOWLEDGED + " messages");
+            }
+            offsets.stream()
+                    .forEach(
+                            bit ->
+                                    all.add(
+                                            queues.acknowledge(
+                                                    group,
+                                                    topic,
+                                                    new Receipt(
+                                                            entry.integer("q"),
+                                                            entry.number("so") + bit,
+                                                            entry.number("pt"),
+                                                            entry.number("it")))));
+        }
+        request.after(Remoting.all(all), _ -> request.reply());
+    }
+
+    private static BitSet bits(String base64) {
+        try {
+            return BitSet.valueOf(Base64.getDecoder().decode(base64));
+        } catch (IllegalArgumentException wrong) {
+            throw new Rejection(ResponseCode.INVALID_PARAMETER, "the field 'b' is not in base64");
+        }
+    }
+
+    void changeInvisibleTime(Request request) {
+        Fields fields = request.fields();
+        request.after(
+                queues.changeInvisibleTime(
+                        group(request, fields.text("consumerGroup")),
+                        topic(request, fields.text("topic")),
+                        receipt(fields),
+                        invisibleMillis(fields, 0)),
+                renewed -> {
+                    if (renewed == null) {
+                        throw stale();
+                    }
+                    request.reply(
+                            "popTime",
+                            renewed.popMillis(),
+                            "invisibleTime",
+                            renewed.invisibleMillis(),
+                            "reviveQid",
+                            0);
+                });
+    }
+
+    private GroupId group(Request request, String name) {
+        return services.groups().admit(request.caller(), name);
+    }
+
+    private Topic topic(Request request, String name) {
+        return services.catalog().require(request.caller(), Operation.READ, name);
+    }
+
+    private static long invisibleMillis(Fields fields, long least) {
+        long millis = fields.number("invisibleTime");
+        if (millis < least || millis > Poll.MOST_INVISIBLE_MILLIS) {
+            throw new Rejection(
+                    ResponseCode.INVALID_PARAMETER,
+                    "invisibleTime is from " + least + " ms to 12 h, not " + millis + " ms");
+        }
+        return millis;
+    }
+
+    /**
+     * The second and third word of {@code extraInfo} are the times that a pop was answered with.
+     */
+    private static Receipt receipt(Fields fields) {
+        String[] words = fields.text("extraInfo").split(" ", 4);
+        try {
+            if (words.length == 4) {
+                return new Receipt(
+                        fields.integer("queueId"),
+                        fields.number("offset"),
+                        Long.parseLong(words[1]),
+                        Long.parseLong(words[2]));
+            }
+        } catch (NumberFormatException none) {
+            // refused below
+        }
+        throw new Rejection(ResponseCode.INVALID_PARAMETER, "the field 'extraInfo' is no POP_CK");
+    }
+
+    private static Rejection stale() {
+        return new Rejection(
+                ResponseCode.NO_MESSAGE,
+                "the message is not with this consumer: it became visible again");
+    }
+}

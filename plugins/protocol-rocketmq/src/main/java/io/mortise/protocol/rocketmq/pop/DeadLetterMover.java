@@ -1,0 +1,119 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.pop;
+
+import io.mortise.protocol.rocketmq.codec.Properties;
+import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.Sender;
+import io.mortise.protocol.rocketmq.core.Sent;
+import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.mapping.MessageMapping;
+import io.mortise.protocol.rocketmq.mapping.Names;
+import io.mortise.protocol.rocketmq.mapping.RocketMessage;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.queue.ConsumerSpec;
+import io.mortise.spi.queue.Queue;
+import io.mortise.spi.queue.QueueConsumer;
+import io.mortise.spi.queue.QueueDelivery;
+import io.mortise.spi.queue.QueueListener;
+import io.mortise.spi.security.Principal;
+import io.netty.util.concurrent.EventExecutor;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Moves the dead messages of a group's queue to its topic {@code %DLQ%group}. The queue keeps each
+ * until it is durable there. Used on one loop.
+ */
+final class DeadLetterMover implements QueueListener {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMover.class);
+    private static final int PREFETCH = 8;
+    private static final long RETRY_MILLIS = 5000;
+
+    private final Services services;
+    private final GroupId group;
+    private final Topic topic;
+    private final EventExecutor loop;
+    private final Runnable moved;
+    private final Sender sender;
+    private final QueueConsumer consumer;
+    private boolean failing;
+    private volatile boolean gone;
+
+    DeadLetterMover(
+            Services services,
+            GroupId group,
+            Topic topic,
+            Queue queue,
+            EventExecutor loop,
+            Runnable moved) {
+        this.services = services;
+        this.group = group;
+        this.topic = topic;
+        this.loop = loop;
+        this.moved = moved;
+        this.sender = new Sender(services, loop, () -> {}); // the prefetch bounds what waits
+        this.consumer = queue.consumeDead(new ConsumerSpec(loop, PREFETCH, 0, true), this);
+    }
+
+    @Override
+    public boolean deliver(QueueDelivery delivery) {
+        long tag = delivery.tag();
+        RocketMessage message = MessageMapping.message(delivery.stored());
+        Map<String, String> properties = message.properties();
+        properties.put(
+                Popped.DEAD_TOPIC,
+                Objects.requireNonNullElse(services.names().spelled(topic.name()), topic.name()));
+        properties.computeIfAbsent(
+                Popped.DEAD_MESSAGE_ID, _ -> properties.get(Properties.UNIQUE_KEY));
+        var broker =
+                new Caller(services.broker().security(), Principal.ofBroker(group.tenant()), "");
+        sender.forward(
+                broker,
+                Names.DEAD_LETTERS + group.name(),
+                message,
+                0,
+                new Sender.Outcome() {
+                    @Override
+                    public void sent(Sent sent) {
+                        failing = false;
+                        consumer.acknowledge(tag);
+                        moved.run();
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal) {
+                        if (!failing) {
+                            LOG.warn(
+                                    "Dead letters of group '{}' stay in its queue for now: {}",
+                                    group.name(),
+                                    refusal);
+                        }
+                        failing = true;
+                        consumer.renew(tag, RETRY_MILLIS);
+                    }
+                });
+        return true;
+    }
+
+    @Override
+    public void closed(Refusal reason) {
+        gone = true;
+    }
+
+    /** Whether the queue is gone. Any thread. */
+    boolean gone() {
+        return gone;
+    }
+
+    /** Any thread. */
+    void close() {
+        loop.execute(consumer::close);
+    }
+}

@@ -1,0 +1,135 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.pop;
+
+import io.mortise.protocol.rocketmq.mapping.Filter;
+import io.mortise.spi.Refusal;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ScheduledFuture;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** One request for messages, until it is answered. Used on its loop. */
+public final class Poll {
+    /** The longest invisible time, as in RocketMQ. */
+    public static final long MOST_INVISIBLE_MILLIS = TimeUnit.HOURS.toMillis(12);
+
+    /** Nobody holds a message for longer, as with RocketMQ's {@code renewMaxTimeMillis}. */
+    private static final long MOST_HELD_MILLIS = TimeUnit.HOURS.toMillis(3);
+
+    private static final int MOST_MESSAGES = 1024;
+    private static final int MOST_BYTES = 1024 * 1024;
+
+    /** Even who does not want to wait must give the queue time to look. */
+    private static final long LEAST_WAIT_MILLIS = 200;
+
+    /** No poll waits longer. */
+    public static final long MOST_WAIT_MILLIS = 30_000;
+
+    /** Told once, on the loop; not after {@link #cancel}. */
+    @FunctionalInterface
+    public interface Answer {
+        /**
+         * Hands over the messages, all with one {@link Receipt#popMillis}.
+         *
+         * @param messages none if the time is up, or there is a refusal
+         */
+        void completed(List<Popped> messages, @Nullable Refusal refusal);
+    }
+
+    final EventExecutor loop;
+    final Filter filter;
+    final List<Lease> leases = new ArrayList<>();
+    long invisibleMillis = MOST_HELD_MILLIS;
+    long popMillis;
+    @Nullable Holder holder;
+    String attemptId = "";
+
+    /** Where it waits. */
+    @Nullable Taker taker;
+
+    private final int batchSize;
+    private final Answer answer;
+    private final List<Popped> messages = new ArrayList<>();
+    private final ScheduledFuture<?> timeout;
+    private long bytes;
+    private boolean done;
+
+    /** Its time to wait begins now. */
+    public Poll(EventExecutor loop, Filter filter, int batchSize, long waitMillis, Answer answer) {
+        this.loop = loop;
+        this.filter = filter;
+        this.batchSize = Math.clamp(batchSize, 1, MOST_MESSAGES);
+        this.answer = answer;
+        this.timeout =
+                loop.schedule(
+                        this::giveUp,
+                        Math.clamp(waitMillis, LEAST_WAIT_MILLIS, MOST_WAIT_MILLIS),
+                        TimeUnit.MILLISECONDS);
+    }
+
+    /** Its messages are visible again after {@code millis}. */
+    public Poll invisibleFor(long millis) {
+        invisibleMillis = millis;
+        return this;
+    }
+
+    /**
+     * Its messages are invisible while their client is there.
+     *
+     * @param id the same as that of the client's last poll if it did not get the answer; may be
+     *     empty
+     */
+    public Poll heldBy(Holder client, String id) {
+        holder = client;
+        attemptId = id;
+        return this;
+    }
+
+    /** Nobody waits for the answer any more. */
+    public void cancel() {
+        if (end() && taker != null) {
+            taker.withdraw(this);
+        }
+    }
+
+    /** It is answered now, with no message, unless it was before. */
+    public void giveUp() {
+        if (!done) {
+            cancel();
+            answer.completed(List.of(), null);
+        }
+    }
+
+    boolean done() {
+        return done;
+    }
+
+    /** How many more messages it takes. */
+    int room() {
+        return bytes < MOST_BYTES ? batchSize - messages.size() : 0;
+    }
+
+    void add(Popped message, Lease lease) {
+        messages.add(message);
+        leases.add(lease);
+        bytes += message.message().body().length;
+    }
+
+    void complete(@Nullable Refusal refusal) {
+        if (end()) {
+            answer.completed(messages, refusal);
+        }
+    }
+
+    private boolean end() {
+        timeout.cancel(false);
+        boolean first = !done;
+        done = true;
+        return first;
+    }
+}

@@ -100,8 +100,7 @@ final class TransactionProgress {
     }
 
     private void end(String id) {
-        WriteGate gate = gates.get(id);
-        CompletableFuture<Void> drained = gate == null ? DONE : gate.close();
+        var _ = closeGate(id);
         var ending = new CompletableFuture<Void>();
         if (endings.putIfAbsent(id, ending) != null) {
             return;
@@ -111,18 +110,26 @@ final class TransactionProgress {
         // The read follows the decision, and completes when that is durable.
         var _ =
                 runtime.read(partition, shard -> Optional.ofNullable(shard.state(id)))
-                        .thenCombine(
-                                drained,
-                                (state, _) ->
+                        .thenApply(
+                                state ->
                                         state.filter(TransactionRules::prepared)
                                                 .orElseThrow(Errors.NOT_COORDINATOR::exception))
-                        .thenCompose(state -> mark(state, partition, epoch))
+                        .thenCompose(
+                                state ->
+                                        closeGate(id)
+                                                .thenCompose(_ -> mark(state, partition, epoch)))
                         .thenCompose(
                                 _ ->
                                         runtime.write(
                                                 partition,
                                                 shard -> complete(shard, id, epoch, ending)))
                         .exceptionally(thrown -> failed(id, ending, thrown));
+    }
+
+    /** Completes when nobody writes in the id's transaction any more. */
+    private CompletableFuture<Void> closeGate(String id) {
+        WriteGate gate = gates.get(id);
+        return gate == null ? DONE : gate.close();
     }
 
     private CompletableFuture<Void> mark(TxnTransitMetadata state, int partition, int epoch) {

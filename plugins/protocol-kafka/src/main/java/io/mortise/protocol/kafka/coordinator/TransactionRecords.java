@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The state of a transactional id as a record of {@code __transaction_state}, in Kafka's form. */
 final class TransactionRecords {
@@ -83,7 +84,10 @@ final class TransactionRecords {
         }
         var value = (TransactionLogValue) record.value().message();
         var partitions = new HashSet<TopicPartition>();
-        for (var topic : value.transactionPartitions()) {
+        var topics = value.transactionPartitions(); // null where Kafka has written none
+        for (var topic :
+                Objects.requireNonNullElse(
+                        topics, List.<TransactionLogValue.PartitionsSchema>of())) {
             topic.partitionIds()
                     .forEach(it -> partitions.add(new TopicPartition(topic.topic(), it)));
         }

@@ -179,9 +179,12 @@ final class TransactionRules {
                                 ? TransactionState.COMPLETE_COMMIT
                                 : TransactionState.COMPLETE_ABORT);
         if (rotated || asker.epoch() != state.producerEpoch()) {
-            // Who commits what has timed out is fenced: Kafka Streams recovers from that.
+            // Who commits what has timed out is fenced: Kafka Streams recovers from that. A commit
+            // may be repeated in version 1, as Flink does when it goes on from a checkpoint.
             boolean again =
-                    version.supportsEpochBump() && asker.epoch() == state.lastProducerEpoch();
+                    state.clientTransactionVersion().supportsEpochBump()
+                            && asker.epoch() == state.lastProducerEpoch()
+                            && (commit || version.supportsEpochBump());
             return again && completedSo ? keep(state) : FENCED;
         }
         if (ongoing(state) || (version.supportsEpochBump() && !commit)) {

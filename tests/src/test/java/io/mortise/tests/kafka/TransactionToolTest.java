@@ -1,0 +1,294 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.tests.kafka;
+
+import static io.mortise.tests.kafka.TransactionClients.await;
+import static io.mortise.tests.kafka.TransactionClients.send;
+import static io.mortise.tests.kafka.TransactionWire.END_2;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.config.UsersFile;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.AckLevel;
+import io.mortise.spi.broker.Partition;
+import io.netty.buffer.Unpooled;
+
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.admin.TransactionDescription;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Exit;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.tools.TransactionsCommand;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** {@code kafka-transactions.sh}, and the rules that hold for it and for producers. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class TransactionToolTest {
+    private static final String USERS =
+            """
+            users:
+              - name: root
+                password: of-all
+              - name: alice
+                password: wonderland
+              - name: guest
+                password: elsewhere
+                tenant: other
+            rules:
+              - principal: User:root
+                resource: all
+                pattern: "*"
+              - principal: User:guest
+                tenant: other
+                resource: all
+                pattern: "*"
+              - principal: User:alice
+                pattern: hers
+              - principal: User:alice
+                resource: transaction
+                patternType: prefix
+                pattern: alice-
+                operation: write
+            """;
+
+    private EmbeddedBroker broker;
+    private TransactionClients root;
+
+    @BeforeAll
+    void start(@TempDir Path data) throws Exception {
+        broker =
+                EmbeddedBroker.builder(data)
+                        .plugins("protocol-kafka", "storage-segment", "auth-builtin")
+                        .users(UsersFile.read("users.yaml", USERS))
+                        .start();
+        root = login("root", "of-all");
+    }
+
+    @AfterAll
+    void stop() {
+        root.close();
+        broker.close();
+    }
+
+    private TransactionClients login(String user, String password) {
+        String jaas =
+                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\";"
+                        .formatted(user, password);
+        return new TransactionClients(
+                "127.0.0.1:" + broker.port("kafka"),
+                Map.of(
+                        "security.protocol",
+                        "SASL_PLAINTEXT",
+                        "sasl.mechanism",
+                        "PLAIN",
+                        "sasl.jaas.config",
+                        jaas));
+    }
+
+    /** What the tool prints, with single spaces between its columns. */
+    private static String tool(TransactionClients who, String line) throws Exception {
+        var execute =
+                TransactionsCommand.class.getDeclaredMethod(
+                        "execute", String[].class, Function.class, PrintStream.class, Time.class);
+        execute.setAccessible(true);
+        var printed = new ByteArrayOutputStream();
+        Function<Object, Admin> admin = _ -> who.admin;
+        Exit.setExitProcedure(
+                (status, message) -> assertThat(status).as("exit status of " + line).isZero());
+        try {
+            execute.invoke(
+                    null,
+                    ("--bootstrap-server " + who.bootstrap + " " + line).split(" ", -1),
+                    admin,
+                    new PrintStream(printed, true, UTF_8),
+                    Time.SYSTEM);
+        } catch (InvocationTargetException e) {
+            throw new IllegalStateException(line, e.getCause());
+        } finally {
+            Exit.resetExitProcedure();
+        }
+        return printed.toString(UTF_8).replaceAll("[ \t]+", " ");
+    }
+
+    @Test
+    void listsDescribesAndTerminates() throws Exception {
+        root.create("shown", 1);
+        try (var producer = root.transactional("shown")) {
+            producer.beginTransaction();
+            send(producer, "shown", 0, "open");
+            long id = root.describe("shown").producerId();
+            assertThat(tool(root, "list")).containsPattern("shown \\d+ " + id + " Ongoing");
+            assertThat(tool(root, "list --transactional-id-pattern sh.wn")).contains("shown");
+            assertThat(tool(root, "list --transactional-id-pattern sh")).doesNotContain("shown");
+            assertThat(tool(root, "list --duration-filter 3600000")).doesNotContain("shown");
+            assertThat(tool(root, "describe --transactional-id shown"))
+                    .contains("shown " + id + " 0 Ongoing 600000", "shown-0");
+            assertThat(tool(root, "describe-producers --topic shown --partition 0"))
+                    .containsPattern(id + " 0 -1 0 \\d{13} 0");
+            assertThat(tool(root, "find-hanging --topic shown --max-transaction-timeout 0"))
+                    .doesNotContain("shown");
+            tool(root, "forceTerminateTransaction --transactionalId shown");
+            assertThat(root.committed("shown")).isEmpty();
+            assertThatThrownBy(producer::commitTransaction)
+                    .isInstanceOf(ProducerFencedException.class);
+        }
+        assertThatThrownBy(() -> root.describe("nobody"))
+                .hasCauseInstanceOf(TransactionalIdNotFoundException.class);
+        assertThatThrownBy(
+                        () ->
+                                root.admin
+                                        .listTransactions(
+                                                new ListTransactionsOptions()
+                                                        .filterOnTransactionalIdPattern("("))
+                                        .all()
+                                        .get())
+                .hasMessageContaining("regular expression");
+    }
+
+    @Test
+    void findsAndAbortsWhatHangs() throws Exception {
+        root.create("hangs", 1);
+        root.transactional("before").close(); // or its start would abort what follows
+        var batch =
+                MemoryRecords.withTransactionalRecords(
+                        Compression.NONE,
+                        987_654,
+                        (short) 3,
+                        0,
+                        new SimpleRecord("hanging".getBytes(UTF_8)));
+        broker.broker()
+                .topics()
+                .find(TenantId.DEFAULT, "hangs")
+                .partition(0)
+                .append(
+                        Unpooled.wrappedBuffer(batch.buffer()),
+                        -1,
+                        Partition.Origin.CLIENT,
+                        AckLevel.DURABLE,
+                        Runnable::run,
+                        null);
+        try (var producer = root.producer(Map.of())) {
+            send(producer, "hangs", 0, "behind");
+        }
+        String find =
+                "find-hanging --max-transaction-timeout 0 --broker-id "
+                        + broker.broker().self().id();
+        await("it is found", () -> tool(root, find).contains("hangs 0 987654 3"));
+        var wrongEpoch =
+                new AbortTransactionSpec(new TopicPartition("hangs", 0), 987_654, (short) 4, 0);
+        assertThatThrownBy(() -> root.admin.abortTransaction(wrongEpoch).all().get())
+                .hasCauseInstanceOf(InvalidProducerEpochException.class);
+        tool(root, "abort --topic hangs --partition 0 --start-offset 0");
+        assertThat(root.committed("hangs")).containsExactly("behind");
+        assertThat(tool(root, find)).doesNotContain("hangs");
+    }
+
+    @Test
+    void anAbortOfWhatDoesNotHangEndsAllOfIt() throws Exception {
+        root.create("alive", 2);
+        try (var producer = root.transactional("alive")) {
+            producer.beginTransaction();
+            send(producer, "alive", 0, "here");
+            send(producer, "alive", 1, "there");
+            tool(root, "abort --topic alive --partition 0 --start-offset 0");
+            assertThatThrownBy(producer::commitTransaction)
+                    .isInstanceOf(ProducerFencedException.class);
+        }
+        assertThat(root.committed("alive")).isEmpty();
+    }
+
+    @Test
+    void rulesHoldForTransactionalIds() throws Exception {
+        root.create("hers", 1);
+        root.transactional("of-root").close();
+        var partition = new TopicPartition("hers", 0);
+        try (var alice = login("alice", "wonderland");
+                var producer = alice.transactional("alice-1")) {
+            assertThatThrownBy(() -> alice.transactional("of-root"))
+                    .isInstanceOf(TransactionalIdAuthorizationException.class);
+            assertThatThrownBy(() -> alice.describe("of-root"))
+                    .hasCauseInstanceOf(TransactionalIdAuthorizationException.class);
+            assertThat(alice.admin.listTransactions().all().get())
+                    .extracting(TransactionListing::transactionalId)
+                    .containsExactly("alice-1");
+            producer.beginTransaction();
+            send(producer, "hers", 0, "aborted");
+            var abort =
+                    new AbortTransactionSpec(
+                            partition, alice.describe("alice-1").producerId(), (short) 0, 0);
+            assertThatThrownBy(() -> alice.admin.abortTransaction(abort).all().get())
+                    .hasCauseInstanceOf(ClusterAuthorizationException.class);
+            assertThatThrownBy(() -> alice.sendOffset(producer, "not-hers", partition, 1))
+                    .isInstanceOf(GroupAuthorizationException.class);
+            producer.abortTransaction();
+            producer.beginTransaction();
+            send(producer, "hers", 0, "committed");
+            producer.commitTransaction();
+            TransactionDescription hers = alice.describe("alice-1");
+            try (var stranger = new TransactionWire(broker.port("kafka"), "alice-1")) {
+                assertThat(stranger.init(1000))
+                        .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+                stranger.producerId = hers.producerId();
+                stranger.epoch = (short) hers.producerEpoch();
+                assertThat(stranger.addPartitions("hers", 0))
+                        .containsOnly(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+                assertThat(stranger.end(END_2, false))
+                        .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+            }
+        }
+        assertThat(root.committed("hers")).containsExactly("committed");
+    }
+
+    @Test
+    void eachTenantHasIdsOfItsOwn() throws Exception {
+        root.create("same", 1);
+        try (var guest = login("guest", "elsewhere");
+                var ours = root.transactional("same")) {
+            assertThat(guest.admin.listTransactions().all().get()).isEmpty();
+            guest.create("same", 1);
+            ours.beginTransaction();
+            send(ours, "same", 0, "ours");
+            try (var theirs = guest.transactional("same")) {
+                theirs.beginTransaction();
+                send(theirs, "same", 0, "theirs");
+                theirs.commitTransaction();
+            }
+            ours.commitTransaction();
+            assertThat(guest.committed("same")).containsExactly("theirs");
+        }
+        assertThat(root.committed("same")).containsExactly("ours");
+    }
+}

@@ -55,7 +55,13 @@ record Room(String folder, String root, List<String> mayUse) {
                 plugin("amqp-wire", "protocol.amqp", NETTY, CONNECTIONS),
                 plugin("amqp-management", "protocol.amqp", NETTY, JACKSON, CONNECTIONS),
                 plugin("protocol-amqp", "protocol.amqp", NETTY, CONNECTIONS),
-                plugin("protocol-kafka", "protocol.kafka", NETTY, KAFKA, "com.yammer.metrics."),
+                plugin(
+                        "protocol-kafka",
+                        "protocol.kafka",
+                        NETTY,
+                        KAFKA,
+                        "com.yammer.metrics.",
+                        "com.google.re2j."),
                 plugin(
                         "protocol-rocketmq",
                         "protocol.rocketmq",

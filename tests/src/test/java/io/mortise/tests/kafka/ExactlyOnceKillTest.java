@@ -34,6 +34,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Kafka's own exactly-once programs, unchanged, while the broker's process is killed. */
@@ -43,6 +44,7 @@ class ExactlyOnceKillTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final List<String> WORDS =
             List.of("all", "streams", "lead", "to", "kafka", "or", "mortise");
+    private static final Pattern COPIED_SOME = Pattern.compile("totalProcessed.:[1-9]");
 
     private Path home;
     private int port;
@@ -195,18 +197,23 @@ class ExactlyOnceKillTest {
         try (var producer = clients.producer(Map.of())) {
             records.forEach(it -> producer.send(new ProducerRecord<>("original", it, it)));
         }
-        int lives = DEEP ? 10 : 2;
+        int lives = DEEP ? 10 : 3;
         for (int life = 1; life < lives; life++) {
             try (var copier = copier(size, records.size() / lives)) {
                 awaitOf(
                         copier,
                         "it has copied some",
-                        () -> copier.output().split("ProcessLoop", -1).length > 3);
-                killBroker();
+                        () -> COPIED_SOME.matcher(copier.output()).find());
+                if (life % 2 == 1) { // otherwise it is the copier that is killed
+                    killBroker();
+                    await("it has copied its share", () -> !copier.alive());
+                }
             }
+            // The next one asks for its offsets first, and would wait for the time-out.
+            clients.admin.fenceProducers(List.of("copier")).all().get();
         }
         var original = new TopicPartition("original", 0);
-        try (var copier = copier(size, Long.MAX_VALUE)) {
+        try (var copier = copier(size, records.size())) {
             await("the copier ends", () -> !copier.alive());
             assertThat(clients.stableOffset("copiers", original))
                     .as(copier.tail())
@@ -221,14 +228,17 @@ class ExactlyOnceKillTest {
                 .isEqualTo(records);
     }
 
-    private JavaProcess copier(int transactionSize, long most) throws IOException {
+    private JavaProcess copier(int transactionSize, int most) throws IOException {
         String options =
-                "--broker-list %s --input-topic original --input-partition 0 --output-topic copy --consumer-group copiers --transactional-id copier --transaction-size %d --enable-random-aborts"
-                        .formatted(clients.bootstrap, transactionSize);
-        String limit = most == Long.MAX_VALUE ? "" : " --max-messages " + most;
+                """
+                --broker-list %s --input-topic original --input-partition 0 --output-topic copy
+                --consumer-group copiers --transactional-id copier --enable-random-aborts
+                --transaction-size %d --max-messages %d
+                """
+                        .formatted(clients.bootstrap, transactionSize, most);
         return run(
                 List.of(),
                 "org.apache.kafka.tools.TransactionalMessageCopier",
-                (options + limit).split(" ", -1));
+                options.strip().split("\\s", -1));
     }
 }

@@ -24,6 +24,8 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.TransactionEnd;
 import io.netty.buffer.Unpooled;
 
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -46,6 +48,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -56,10 +59,12 @@ import java.util.stream.IntStream;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class TransactionRecoveryTest {
     private static final String CONFIG =
-            "plugins:\n"
-                    + "  protocol-kafka:\n"
-                    + "    transaction.state.log.num.partitions: 1\n"
-                    + "    groups.partitions: 1\n";
+            """
+            plugins:
+              protocol-kafka:
+                transaction.state.log.num.partitions: 1
+                groups.partitions: 1
+            """;
     private static final String PLUGIN = "protocol-kafka";
     private static final String OFFSETS = "__consumer_offsets";
     private static final int LONG = 600_000;
@@ -295,6 +300,11 @@ class TransactionRecoveryTest {
             try (var clients = new TransactionClients(broker.bootstrap())) {
                 producerId = begin(broker, clients, "stop");
             }
+            long raiser;
+            try (var wire = wire(broker, "raises", -1, -1)) {
+                assertThat(List.of(wire.init(LONG), wire.init(LONG))).containsOnly(NONE);
+                raiser = wire.producerId;
+            }
             broker.broker().plugins().stop(PLUGIN);
             await(
                     "its threads are gone",
@@ -303,7 +313,10 @@ class TransactionRecoveryTest {
                                     .noneMatch(it -> it.getName().contains("kafka-transactions")));
             broker.broker().plugins().start(PLUGIN);
             try (var clients = new TransactionClients(broker.bootstrap());
-                    var wire = wire(broker, "stop", producerId, 0)) {
+                    var wire = wire(broker, "stop", producerId, 0);
+                    var unanswered = wire(broker, "raises", raiser, 0)) {
+                assertThat(unanswered.init(LONG)).as("asked again").isEqualTo(NONE);
+                assertThat(unanswered.epoch).isEqualTo((short) 1);
                 assertThat(wire.produce(PRODUCE_1, "stop", 0, 1, "later")).isEqualTo(NONE);
                 assertThat(wire.end(END_2, true)).isEqualTo(NONE);
                 assertThat(clients.committed("stop"))
@@ -311,6 +324,32 @@ class TransactionRecoveryTest {
                 assertThat(clients.stableOffset("stop", new TopicPartition("stop", 0)))
                         .isEqualTo(7);
             }
+        }
+    }
+
+    @Test
+    void markersWaitForAPartitionThatIsAway() throws Exception {
+        try (var broker = new KafkaBroker(home, CONFIG);
+                var clients = new TransactionClients(broker.bootstrap());
+                var producer = clients.transactional("waits")) {
+            clients.create("t", 1);
+            var inMemory =
+                    new NewTopic("away", 1, (short) 1)
+                            .configs(Map.of("storage.engine", "memory", "durability", "MEMORY"));
+            clients.admin.createTopics(List.of(inMemory)).all().get();
+            producer.beginTransaction();
+            send(producer, "t", 0, "first");
+            send(producer, "away", 0, "lost with its engine");
+            broker.broker().plugins().stop("storage-memory");
+            producer.commitTransaction();
+            assertThat(clients.committed("t")).containsExactly("first");
+            assertThat(clients.describe("waits").state()).hasToString("PrepareCommit");
+            producer.beginTransaction();
+            Future<?> next = producer.send(new ProducerRecord<>("t", "next"));
+            broker.broker().plugins().start("storage-memory");
+            next.get();
+            producer.commitTransaction();
+            assertThat(clients.committed("t")).containsExactly("first", "next");
         }
     }
 

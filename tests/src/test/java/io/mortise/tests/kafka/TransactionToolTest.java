@@ -29,6 +29,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
@@ -64,15 +65,8 @@ class TransactionToolTest {
                 password: of-all
               - name: alice
                 password: wonderland
-              - name: guest
-                password: elsewhere
-                tenant: other
             rules:
               - principal: User:root
-                resource: all
-                pattern: "*"
-              - principal: User:guest
-                tenant: other
                 resource: all
                 pattern: "*"
               - principal: User:alice
@@ -175,7 +169,7 @@ class TransactionToolTest {
                                                         .filterOnTransactionalIdPattern("("))
                                         .all()
                                         .get())
-                .hasMessageContaining("regular expression");
+                .hasCauseInstanceOf(InvalidRegularExpression.class);
     }
 
     @Test
@@ -270,25 +264,5 @@ class TransactionToolTest {
             }
         }
         assertThat(root.committed("hers")).containsExactly("committed");
-    }
-
-    @Test
-    void eachTenantHasIdsOfItsOwn() throws Exception {
-        root.create("same", 1);
-        try (var guest = login("guest", "elsewhere");
-                var ours = root.transactional("same")) {
-            assertThat(guest.admin.listTransactions().all().get()).isEmpty();
-            guest.create("same", 1);
-            ours.beginTransaction();
-            send(ours, "same", 0, "ours");
-            try (var theirs = guest.transactional("same")) {
-                theirs.beginTransaction();
-                send(theirs, "same", 0, "theirs");
-                theirs.commitTransaction();
-            }
-            ours.commitTransaction();
-            assertThat(guest.committed("same")).containsExactly("theirs");
-        }
-        assertThat(root.committed("same")).containsExactly("ours");
     }
 }

@@ -9,6 +9,7 @@ import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
 import io.mortise.protocol.kafka.coordinator.GroupListing;
 import io.mortise.protocol.kafka.coordinator.GroupSettings;
 import io.mortise.protocol.kafka.coordinator.TransactionCoordinators;
+import io.mortise.protocol.kafka.coordinator.TransactionSettings;
 import io.mortise.protocol.kafka.handler.FetchSessions;
 import io.mortise.protocol.kafka.handler.Handlers;
 import io.mortise.protocol.kafka.handler.SecurityHandlers;
@@ -69,6 +70,7 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
         this.context = context;
         PluginConfig config = context.config();
         this.maxRequestBytes = Math.toIntExact(config.integer("request.max.bytes"));
+        TransactionSettings transactionSettings = TransactionSettings.of(config);
         this.logins = new LoginRules(context);
         this.warmUp = new WarmUp(context.scheduler());
         this.maxIdleMillis = config.integer("connections.max.idle.ms");
@@ -86,7 +88,7 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                                 context.broker().self().id(),
                                 groupConfigs(config),
                                 Math.toIntExact(config.integer("groups.partitions"))));
-        this.transactions = new TransactionCoordinators(context, groups);
+        this.transactions = new TransactionCoordinators(context, transactionSettings, groups);
         this.listing = new GroupListing(groups);
         this.changes = new GroupChanges(groups, context.broker().topics());
         FetchSessions sessions =

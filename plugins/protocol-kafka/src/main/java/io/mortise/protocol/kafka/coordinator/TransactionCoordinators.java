@@ -46,9 +46,10 @@ public final class TransactionCoordinators implements AutoCloseable {
     private final Registration topics;
     private boolean closed;
 
-    public TransactionCoordinators(ProtocolContext context, GroupCoordinators groups) {
+    public TransactionCoordinators(
+            ProtocolContext context, TransactionSettings settings, GroupCoordinators groups) {
         this.context = context;
-        this.settings = TransactionSettings.of(context.config());
+        this.settings = settings;
         this.groups = groups;
         this.producerIds = new ProducerIds(context.broker());
         this.metrics =

@@ -183,7 +183,7 @@ final class TransactionRules {
             // may be repeated in version 1, as Flink does when it goes on from a checkpoint.
             boolean again =
                     state.clientTransactionVersion().supportsEpochBump()
-                            && asker.epoch() == state.lastProducerEpoch()
+                            && (rotated || asker.epoch() + 1 == state.producerEpoch())
                             && (commit || version.supportsEpochBump());
             return again && completedSo ? keep(state) : FENCED;
         }

@@ -312,7 +312,8 @@ public final class Transactions implements AutoCloseable {
 
     /**
      * Aborts what a producer has open in a partition. If that belongs to a transaction that is
-     * known here, all of it ends, and one that is decided already ends as it was decided.
+     * known here, all of it ends, and one that is decided already ends as it was decided. The
+     * broker's own transactions, as of a source connector, are not touched: INVALID_TXN_STATE.
      */
     public CompletableFuture<Errors> abort(Partition partition, long producerId) {
         var name = new TopicPartition(partition.topic().name(), partition.index());
@@ -332,7 +333,12 @@ public final class Transactions implements AutoCloseable {
         return partition.producers().stream()
                 .filter(it -> it.id() == producerId && it.transactionStartOffset() >= 0)
                 .findAny()
-                .map(it -> markers.write(name, TransactionRecovery.abortOf(it)))
+                .map(
+                        it ->
+                                TransactionRecovery.openByClient(name, it)
+                                        ? markers.write(name, TransactionRecovery.abortOf(it))
+                                        : CompletableFuture.completedFuture(
+                                                Errors.INVALID_TXN_STATE))
                 .orElseGet(() -> CompletableFuture.completedFuture(Errors.NONE));
     }
 

@@ -36,7 +36,7 @@ final class TransactionalProduce {
 
     private static final ProducedBatch.Fault WITHOUT_ID =
             new ProducedBatch.Fault(
-                    Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    Errors.INVALID_TXN_STATE,
                     "a batch of a transaction needs a transactional id in its request");
 
     private final Services services;

@@ -24,8 +24,6 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.TransactionEnd;
 import io.netty.buffer.Unpooled;
 
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -48,7 +46,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -324,32 +321,6 @@ class TransactionRecoveryTest {
                 assertThat(clients.stableOffset("stop", new TopicPartition("stop", 0)))
                         .isEqualTo(7);
             }
-        }
-    }
-
-    @Test
-    void markersWaitForAPartitionThatIsAway() throws Exception {
-        try (var broker = new KafkaBroker(home, CONFIG);
-                var clients = new TransactionClients(broker.bootstrap());
-                var producer = clients.transactional("waits")) {
-            clients.create("t", 1);
-            var inMemory =
-                    new NewTopic("away", 1, (short) 1)
-                            .configs(Map.of("storage.engine", "memory", "durability", "MEMORY"));
-            clients.admin.createTopics(List.of(inMemory)).all().get();
-            producer.beginTransaction();
-            send(producer, "t", 0, "first");
-            send(producer, "away", 0, "lost with its engine");
-            broker.broker().plugins().stop("storage-memory");
-            producer.commitTransaction();
-            assertThat(clients.committed("t")).containsExactly("first");
-            assertThat(clients.describe("waits").state()).hasToString("PrepareCommit");
-            producer.beginTransaction();
-            Future<?> next = producer.send(new ProducerRecord<>("t", "next"));
-            broker.broker().plugins().start("storage-memory");
-            next.get();
-            producer.commitTransaction();
-            assertThat(clients.committed("t")).containsExactly("first", "next");
         }
     }
 

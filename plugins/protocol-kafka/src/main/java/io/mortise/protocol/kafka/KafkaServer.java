@@ -101,14 +101,19 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
         SecurityHandlers.add(apis, context, quotas);
         this.traffic = Traffic.in(context.metrics());
         context.metrics().gauge("mortise_kafka_connections", "Open connections", connections::size);
-        this.listener =
-                context.listen(
-                        new ListenerSpec(
-                                "kafka",
-                                DEFAULT_PORT,
-                                new KafkaDetector(),
-                                FIRST_FRAME_TIMEOUT_SECONDS),
-                        this::accept);
+        try {
+            this.listener =
+                    context.listen(
+                            new ListenerSpec(
+                                    "kafka",
+                                    DEFAULT_PORT,
+                                    new KafkaDetector(),
+                                    FIRST_FRAME_TIMEOUT_SECONDS),
+                            this::accept);
+        } catch (RuntimeException e) { // its port is taken: no coordinator may go on writing
+            closeParts();
+            throw e;
+        }
         this.revocations = context.broker().security().onRevoked(this::revoke);
     }
 
@@ -201,6 +206,10 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     public void close() {
         listener.close();
         revocations.close();
+        closeParts();
+    }
+
+    private void closeParts() {
         transactions.close();
         quotas.close();
         groups.close();

@@ -17,10 +17,9 @@ final class TransactionAccess {
                 || refused(client, Operation.WRITE, id);
     }
 
-    /** For lists. Describe follows from write. */
+    /** For lists. Describe follows from write, unless a rule denies it. */
     static boolean sees(Identity client, String id) {
-        return client.may(Operation.DESCRIBE, ResourceType.TRANSACTION, id)
-                || client.may(Operation.WRITE, ResourceType.TRANSACTION, id);
+        return client.may(Operation.DESCRIBE, ResourceType.TRANSACTION, id);
     }
 
     static boolean describe(Identity client, String id) {

@@ -30,15 +30,8 @@ public final class ElectLeadersHandler implements RequestHandler<ElectLeadersReq
     @Override
     public void handle(Request<ElectLeadersRequestData> request) {
         var response = new ElectLeadersResponseData();
-        boolean allowed = Access.cluster(request.connection().identity(), Operation.ALTER);
-        byte type = request.message().electionType();
-        Errors refusal =
-                !allowed
-                        ? Errors.CLUSTER_AUTHORIZATION_FAILED
-                        : type == ElectionType.PREFERRED.value || type == ElectionType.UNCLEAN.value
-                                ? Errors.NONE
-                                : Errors.INVALID_REQUEST;
-        if (request.version() > 0) {
+        Errors refusal = refusal(request);
+        if (request.version() > 0) { // version 0 has errors of partitions only
             response.setErrorCode(refusal.code());
         }
         if (request.message().topicPartitions() != null) {
@@ -47,6 +40,15 @@ public final class ElectLeadersHandler implements RequestHandler<ElectLeadersReq
             electAll(request, response);
         }
         request.respond(response);
+    }
+
+    private static Errors refusal(Request<ElectLeadersRequestData> request) {
+        if (!Access.cluster(request.connection().identity(), Operation.ALTER)) {
+            return Errors.CLUSTER_AUTHORIZATION_FAILED;
+        }
+        byte type = request.message().electionType();
+        boolean known = type == ElectionType.PREFERRED.value || type == ElectionType.UNCLEAN.value;
+        return known ? Errors.NONE : Errors.INVALID_REQUEST;
     }
 
     private void electNamed(

@@ -4,7 +4,7 @@
 #
 # Apache Kafka from its jars as a peer: one KRaft node.
 #   kafka.sh fetch LIBS | start LIBS DIR PORT [CPU] | restart LIBS DIR PORT [CPU] | stop DIR | tool LIBS CLASS ARGS...
-# Environment: JAVA (java of JDK 17 or later), KAFKA_VERSION (4.3.1), KAFKA_HEAP (1g)
+# Environment: JAVA (java of JDK 17 or later), KAFKA_VERSION (4.3.1), KAFKA_HEAP (1g), KAFKA_CONTROLLER_PORT (PORT + 1)
 set -euo pipefail
 java=${JAVA:-java}
 version=${KAFKA_VERSION:-4.3.1}
@@ -50,13 +50,14 @@ LOG
 
 format() { # LIBS DIR PORT
     local libs=$1 dir=$2 port=$3
+    local controller=${KAFKA_CONTROLLER_PORT:-$((port + 1))}
     rm -rf "$dir"
     mkdir -p "$dir/data"
     cat > "$dir/server.properties" << CONF
 process.roles=broker,controller
 node.id=1
-controller.quorum.voters=1@127.0.0.1:$((port + 1))
-listeners=PLAINTEXT://127.0.0.1:$port,CONTROLLER://127.0.0.1:$((port + 1))
+controller.quorum.voters=1@127.0.0.1:$controller
+listeners=PLAINTEXT://127.0.0.1:$port,CONTROLLER://127.0.0.1:$controller
 advertised.listeners=PLAINTEXT://127.0.0.1:$port
 controller.listener.names=CONTROLLER
 inter.broker.listener.name=PLAINTEXT
@@ -84,6 +85,7 @@ start() { # LIBS DIR PORT [CPU]: over the data that is there
     echo $! > "$dir/pid"
     for _ in $(seq 720); do
         grep -qs 'Kafka Server started' "$dir/broker.log" && exit 0
+        kill -0 "$(cat "$dir/pid")" 2> /dev/null || break
         sleep 0.25
     done
     echo "Kafka did not come up, see $dir/broker.log" >&2

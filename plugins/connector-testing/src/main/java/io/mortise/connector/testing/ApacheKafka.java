@@ -34,6 +34,8 @@ public final class ApacheKafka implements AutoCloseable {
         builder.environment()
                 .put("JAVA", Path.of(System.getProperty("java.home"), "bin/java").toString());
         builder.environment().put("KAFKA_HEAP", "400m");
+        builder.environment()
+                .put("KAFKA_CONTROLLER_PORT", Integer.toString(ServerProcess.freePort()));
         run(builder);
     }
 

@@ -5,7 +5,6 @@ package io.mortise.tests.kafka;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Uuid;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,7 +38,6 @@ class UnsupportedCallsTest {
     void start(@TempDir Path data) throws Exception {
         broker = new KafkaBroker(data);
         admin = broker.admin();
-        admin.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
     }
 
     @AfterAll

@@ -4,6 +4,7 @@ package io.mortise.protocol.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.protocol.kafka.session.Api;
 import io.mortise.protocol.kafka.testing.FakeBroker;
 import io.mortise.spi.TenantId;
 
@@ -79,65 +80,6 @@ import java.util.stream.Stream;
 @Timeout(value = 30, unit = TimeUnit.SECONDS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EveryVersionTest {
-    private static final List<ApiKeys> SERVED =
-            List.of(
-                    ApiKeys.PRODUCE,
-                    ApiKeys.FETCH,
-                    ApiKeys.LIST_OFFSETS,
-                    ApiKeys.METADATA,
-                    ApiKeys.OFFSET_COMMIT,
-                    ApiKeys.OFFSET_FETCH,
-                    ApiKeys.FIND_COORDINATOR,
-                    ApiKeys.JOIN_GROUP,
-                    ApiKeys.HEARTBEAT,
-                    ApiKeys.LEAVE_GROUP,
-                    ApiKeys.SYNC_GROUP,
-                    ApiKeys.DESCRIBE_GROUPS,
-                    ApiKeys.LIST_GROUPS,
-                    ApiKeys.SASL_HANDSHAKE,
-                    ApiKeys.API_VERSIONS,
-                    ApiKeys.CREATE_TOPICS,
-                    ApiKeys.DELETE_TOPICS,
-                    ApiKeys.DELETE_RECORDS,
-                    ApiKeys.INIT_PRODUCER_ID,
-                    ApiKeys.ADD_PARTITIONS_TO_TXN,
-                    ApiKeys.ADD_OFFSETS_TO_TXN,
-                    ApiKeys.END_TXN,
-                    ApiKeys.WRITE_TXN_MARKERS,
-                    ApiKeys.TXN_OFFSET_COMMIT,
-                    ApiKeys.DESCRIBE_PRODUCERS,
-                    ApiKeys.DESCRIBE_TRANSACTIONS,
-                    ApiKeys.LIST_TRANSACTIONS,
-                    ApiKeys.OFFSET_FOR_LEADER_EPOCH,
-                    ApiKeys.DESCRIBE_CONFIGS,
-                    ApiKeys.ALTER_CONFIGS,
-                    ApiKeys.ALTER_REPLICA_LOG_DIRS,
-                    ApiKeys.ELECT_LEADERS,
-                    ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-                    ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-                    ApiKeys.DESCRIBE_QUORUM,
-                    ApiKeys.UPDATE_FEATURES,
-                    ApiKeys.LIST_CONFIG_RESOURCES,
-                    ApiKeys.DESCRIBE_LOG_DIRS,
-                    ApiKeys.SASL_AUTHENTICATE,
-                    ApiKeys.CREATE_PARTITIONS,
-                    ApiKeys.DELETE_GROUPS,
-                    ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-                    ApiKeys.OFFSET_DELETE,
-                    ApiKeys.DESCRIBE_CLUSTER,
-                    ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-                    ApiKeys.CONSUMER_GROUP_DESCRIBE,
-                    ApiKeys.SHARE_GROUP_HEARTBEAT,
-                    ApiKeys.SHARE_GROUP_DESCRIBE,
-                    ApiKeys.SHARE_FETCH,
-                    ApiKeys.SHARE_ACKNOWLEDGE,
-                    ApiKeys.STREAMS_GROUP_HEARTBEAT,
-                    ApiKeys.STREAMS_GROUP_DESCRIBE,
-                    ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-                    ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-                    ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
-                    ApiKeys.DESCRIBE_TOPIC_PARTITIONS);
-
     private FakeBroker broker;
     private Uuid topicId = Uuid.ZERO_UUID;
 
@@ -166,7 +108,8 @@ class EveryVersionTest {
     }
 
     static Stream<String> versions() {
-        return SERVED.stream()
+        return Stream.of(Api.values())
+                .map(api -> ApiKeys.forId(api.key()))
                 .flatMap(
                         api ->
                                 Stream.iterate(
@@ -288,6 +231,13 @@ class EveryVersionTest {
                                     List.of(
                                             new DescribeTopicPartitionsRequestData.TopicRequest()
                                                     .setName("t")));
+            case DESCRIBE_ACLS -> SecurityRequests.describeAcls();
+            case CREATE_ACLS -> SecurityRequests.createAcl();
+            case DELETE_ACLS -> SecurityRequests.deleteAcls();
+            case ALTER_CLIENT_QUOTAS -> SecurityRequests.alterQuota();
+            case ALTER_USER_SCRAM_CREDENTIALS -> SecurityRequests.deleteCredential();
+            case DESCRIBE_CLIENT_QUOTAS, DESCRIBE_USER_SCRAM_CREDENTIALS ->
+                    api.messageType.newRequest();
             default -> throw new IllegalArgumentException(api.name);
         };
     }

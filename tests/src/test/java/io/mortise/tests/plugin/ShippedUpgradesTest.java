@@ -12,8 +12,14 @@ import io.mortise.tests.distribution.Shipped;
 import io.mortise.tests.process.KafkaRead;
 import io.netty.util.ResourceLeakDetector;
 
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +32,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -63,6 +70,47 @@ class ShippedUpgradesTest {
                 serveKafka(broker, round + 1);
             }
             assertThat(load.sent()).isPositive();
+        }
+    }
+
+    /** The note of an upgrade would say that something holds the old plugin's classes. */
+    @Test
+    void aTransactionGoesOnThroughAnUpgrade() throws Exception {
+        var partition = new TopicPartition("upgraded", 0);
+        try (EmbeddedBroker broker = start();
+                var admin = Admin.create(Map.of("bootstrap.servers", bootstrap(broker)));
+                var producer =
+                        new KafkaProducer<>(
+                                Map.of(
+                                        "bootstrap.servers",
+                                        bootstrap(broker),
+                                        "transactional.id",
+                                        "tx",
+                                        "transaction.timeout.ms",
+                                        600_000),
+                                new StringSerializer(),
+                                new StringSerializer());
+                var consumer =
+                        new KafkaConsumer<>(
+                                Map.of("bootstrap.servers", bootstrap(broker), "group.id", "g"),
+                                new StringDeserializer(),
+                                new StringDeserializer())) {
+            producer.initTransactions();
+            for (int round = 1; round <= 2; round++) {
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>(partition.topic(), 0, "k", "v")).get();
+                producer.sendOffsetsToTransaction(
+                        Map.of(partition, new OffsetAndMetadata(round)), consumer.groupMetadata());
+                var ofTx = new ListTransactionsOptions().filterOnTransactionalIdPattern("t.");
+                assertThat(admin.listTransactions(ofTx).all().get()).hasSize(1);
+                try (InputStream jar = Files.newInputStream(bundle("protocol-kafka"))) {
+                    assertThat(broker.plugins().upgrade(broker.plugins().receive(jar)).note())
+                            .isNull();
+                }
+                producer.commitTransaction();
+                assertThat(consumer.committed(Set.of(partition)).get(partition).offset())
+                        .isEqualTo(round);
+            }
         }
     }
 

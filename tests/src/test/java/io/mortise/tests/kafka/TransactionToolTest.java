@@ -20,7 +20,6 @@ import io.mortise.spi.broker.Partition;
 import io.netty.buffer.Unpooled;
 
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
@@ -36,8 +35,7 @@ import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.utils.Exit;
-import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.tools.TransactionsCommand;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,13 +44,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /** {@code kafka-transactions.sh}, and the rules that hold for it and for producers. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -80,15 +75,20 @@ class TransactionToolTest {
 
     private EmbeddedBroker broker;
     private TransactionClients root;
+    private Path rootSettings;
 
     @BeforeAll
-    void start(@TempDir Path data) throws Exception {
+    void start(@TempDir Path home) throws Exception {
         broker =
-                EmbeddedBroker.builder(data)
+                EmbeddedBroker.builder(home.resolve("data"))
                         .plugins("protocol-kafka", "storage-segment", "auth-builtin")
                         .users(UsersFile.read("users.yaml", USERS))
                         .start();
         root = login("root", "of-all");
+        rootSettings =
+                Files.write(
+                        home.resolve("root.properties"),
+                        sasl("root", "of-all").entrySet().stream().map(Object::toString).toList());
     }
 
     @AfterAll
@@ -98,43 +98,26 @@ class TransactionToolTest {
     }
 
     private TransactionClients login(String user, String password) {
-        String jaas =
-                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\";"
-                        .formatted(user, password);
-        return new TransactionClients(
-                "127.0.0.1:" + broker.port("kafka"),
-                Map.of(
-                        "security.protocol",
-                        "SASL_PLAINTEXT",
-                        "sasl.mechanism",
-                        "PLAIN",
-                        "sasl.jaas.config",
-                        jaas));
+        return new TransactionClients("127.0.0.1:" + broker.port("kafka"), sasl(user, password));
     }
 
-    /** What the tool prints, with single spaces between its columns. */
-    private static String tool(TransactionClients who, String line) throws Exception {
-        var execute =
-                TransactionsCommand.class.getDeclaredMethod(
-                        "execute", String[].class, Function.class, PrintStream.class, Time.class);
-        execute.setAccessible(true);
-        var printed = new ByteArrayOutputStream();
-        Function<Object, Admin> admin = _ -> who.admin;
-        Exit.setExitProcedure(
-                (status, message) -> assertThat(status).as("exit status of " + line).isZero());
-        try {
-            execute.invoke(
-                    null,
-                    ("--bootstrap-server " + who.bootstrap + " " + line).split(" ", -1),
-                    admin,
-                    new PrintStream(printed, true, UTF_8),
-                    Time.SYSTEM);
-        } catch (InvocationTargetException e) {
-            throw new IllegalStateException(line, e.getCause());
-        } finally {
-            Exit.resetExitProcedure();
-        }
-        return printed.toString(UTF_8).replaceAll("[ \t]+", " ");
+    private static Map<String, Object> sasl(String user, String password) {
+        String jaas =
+                "%s required username='%s' password='%s';"
+                        .formatted(PlainLoginModule.class.getName(), user, password);
+        return Map.of(
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                jaas);
+    }
+
+    /** What the tool prints for root. */
+    private String tool(String line) {
+        return new AdminTool(TransactionsCommand::main, root.bootstrap)
+                .run("--command-config " + rootSettings + " " + line);
     }
 
     @Test
@@ -144,17 +127,17 @@ class TransactionToolTest {
             producer.beginTransaction();
             send(producer, "shown", 0, "open");
             long id = root.describe("shown").producerId();
-            assertThat(tool(root, "list")).containsPattern("shown \\d+ " + id + " Ongoing");
-            assertThat(tool(root, "list --transactional-id-pattern sh.wn")).contains("shown");
-            assertThat(tool(root, "list --transactional-id-pattern sh")).doesNotContain("shown");
-            assertThat(tool(root, "list --duration-filter 3600000")).doesNotContain("shown");
-            assertThat(tool(root, "describe --transactional-id shown"))
+            assertThat(tool("list")).containsPattern("shown \\d+ " + id + " Ongoing");
+            assertThat(tool("list --transactional-id-pattern sh.wn")).contains("shown");
+            assertThat(tool("list --transactional-id-pattern sh")).doesNotContain("shown");
+            assertThat(tool("list --duration-filter 3600000")).doesNotContain("shown");
+            assertThat(tool("describe --transactional-id shown"))
                     .contains("shown " + id + " 0 Ongoing 600000", "shown-0");
-            assertThat(tool(root, "describe-producers --topic shown --partition 0"))
+            assertThat(tool("describe-producers --topic shown --partition 0"))
                     .containsPattern(id + " 0 -1 0 \\d{13} 0");
-            assertThat(tool(root, "find-hanging --topic shown --max-transaction-timeout 0"))
+            assertThat(tool("find-hanging --topic shown --max-transaction-timeout 0"))
                     .doesNotContain("shown");
-            tool(root, "forceTerminateTransaction --transactionalId shown");
+            tool("forceTerminateTransaction --transactionalId shown");
             assertThat(root.committed("shown")).isEmpty();
             assertThatThrownBy(producer::commitTransaction)
                     .isInstanceOf(ProducerFencedException.class);
@@ -200,14 +183,14 @@ class TransactionToolTest {
         String find =
                 "find-hanging --max-transaction-timeout 0 --broker-id "
                         + broker.broker().self().id();
-        await("it is found", () -> tool(root, find).contains("hangs 0 987654 3"));
+        await("it is found", () -> tool(find).contains("hangs 0 987654 3"));
         var wrongEpoch =
                 new AbortTransactionSpec(new TopicPartition("hangs", 0), 987_654, (short) 4, 0);
         assertThatThrownBy(() -> root.admin.abortTransaction(wrongEpoch).all().get())
                 .hasCauseInstanceOf(InvalidProducerEpochException.class);
-        tool(root, "abort --topic hangs --partition 0 --start-offset 0");
+        tool("abort --topic hangs --partition 0 --start-offset 0");
         assertThat(root.committed("hangs")).containsExactly("behind");
-        assertThat(tool(root, find)).doesNotContain("hangs");
+        assertThat(tool(find)).doesNotContain("hangs");
     }
 
     @Test
@@ -217,7 +200,7 @@ class TransactionToolTest {
             producer.beginTransaction();
             send(producer, "alive", 0, "here");
             send(producer, "alive", 1, "there");
-            tool(root, "abort --topic alive --partition 0 --start-offset 0");
+            tool("abort --topic alive --partition 0 --start-offset 0");
             assertThatThrownBy(producer::commitTransaction)
                     .isInstanceOf(ProducerFencedException.class);
         }

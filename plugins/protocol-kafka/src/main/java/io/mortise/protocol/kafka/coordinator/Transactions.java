@@ -151,7 +151,7 @@ public final class Transactions implements AutoCloseable {
      * The quick way of {@link #admit}: the gate, entered, if the partitions are known to be
      * enlisted; otherwise null.
      */
-    public @Nullable WriteGate enter(
+    private @Nullable WriteGate enter(
             TransactionalProducer producer, Collection<TopicPartition> partitions) {
         WriteGate gate = progress.gate(producer.transactionalId());
         return gate != null && gate.enter(producer, partitions) ? gate : null;
@@ -346,13 +346,13 @@ public final class Transactions implements AutoCloseable {
 
     /**
      * Waits until the log is loaded and mends what {@link TransactionRecovery} finds, as far as
-     * that goes in a few seconds. Before anybody is served.
+     * that goes in half a minute. Before anybody is served.
      */
     CompletableFuture<Void> recover() {
         if (IntStream.range(0, runtime.partitions())
                 .anyMatch(it -> runtime.epoch(it) == TransactionRuntime.NOT_LEADING)) {
-            return CompletableFuture.completedFuture(
-                    null); // what is not known here may be known elsewhere
+            // What is not known here may be known elsewhere.
+            return CompletableFuture.completedFuture(null);
         }
         Collection<Topic> all = topics.all(tenant);
         return CompletableFuture.allOf(

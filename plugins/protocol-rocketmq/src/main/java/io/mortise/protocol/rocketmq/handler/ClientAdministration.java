@@ -9,12 +9,12 @@ import io.mortise.protocol.rocketmq.codec.RequestCode;
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.core.Subscription;
 import io.mortise.protocol.rocketmq.mapping.MessageIds;
 import io.mortise.protocol.rocketmq.session.Clients;
 import io.mortise.protocol.rocketmq.session.Member;
 import io.mortise.protocol.rocketmq.session.Rejection;
 import io.mortise.protocol.rocketmq.session.Request;
-import io.mortise.protocol.rocketmq.session.Subscription;
 import io.mortise.spi.security.Operation;
 import io.netty.buffer.Unpooled;
 

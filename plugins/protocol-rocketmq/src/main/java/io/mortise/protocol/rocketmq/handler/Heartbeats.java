@@ -10,12 +10,12 @@ import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.GroupOffsets;
 import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.core.Subscription;
 import io.mortise.protocol.rocketmq.mapping.Names;
 import io.mortise.protocol.rocketmq.session.Clients;
 import io.mortise.protocol.rocketmq.session.Member;
 import io.mortise.protocol.rocketmq.session.Rejection;
 import io.mortise.protocol.rocketmq.session.Request;
-import io.mortise.protocol.rocketmq.session.Subscription;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
@@ -33,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Clients come, stay and go; consumers find each other, and lock queues. */
 final class Heartbeats {
-    private static final int MAX_CLIENT_ID_CHARACTERS = 1024;
+    private static final int MAX_NAME_CHARACTERS = 1024;
 
     private final Remoting remoting;
     private final Services services;
@@ -45,7 +45,18 @@ final class Heartbeats {
         this.clients = remoting.clients();
     }
 
-    static Member member(
+    /** Makes the client a member of a producer group. */
+    static void produce(Remoting remoting, Request request, String group, String clientId) {
+        Member member =
+                member(request, clientId, remoting.services().clock(), Fields.NONE, Map.of());
+        remoting.clients()
+                .producing(
+                        new GroupId(request.caller().tenant(), group),
+                        member,
+                        new TransactionChecker(member));
+    }
+
+    private static Member member(
             Request request,
             String clientId,
             Clock clock,
@@ -65,12 +76,10 @@ final class Heartbeats {
     /** One client has many groups: one that is refused does not keep it out of the others. */
     void heartbeat(Request request) {
         Fields body = request.json();
-        String clientId = clientId(body, "clientID");
+        String clientId = name(body, "clientID");
         request.connection().connection().identified(clientId, request.caller().principal());
         for (Fields producer : body.objects("producerDataSet")) {
-            clients.producing(
-                    new GroupId(request.caller().tenant(), producer.text("groupName")),
-                    member(request, clientId, services.clock(), producer, Map.of()));
+            produce(remoting, request, name(producer, "groupName"), clientId);
         }
         List<CompletionStage<?>> joined = new ArrayList<>();
         for (Fields consumer : body.objects("consumerDataSet")) {
@@ -83,20 +92,21 @@ final class Heartbeats {
         request.after(Remoting.all(joined), _ -> request.reply());
     }
 
-    private static String clientId(Fields body, String field) {
-        String id = body.text(field);
-        if (id.length() > MAX_CLIENT_ID_CHARACTERS) {
+    /** Of a client or a producer group, which is kept while the client is there. */
+    static String name(Fields fields, String field) {
+        String name = fields.text(field);
+        if (name.length() > MAX_NAME_CHARACTERS) {
             throw new MalformedException(
-                    "a client id has " + MAX_CLIENT_ID_CHARACTERS + " characters at most");
+                    "the field '" + field + "' has " + MAX_NAME_CHARACTERS + " characters at most");
         }
-        return id;
+        return name;
     }
 
     private CompletionStage<?> join(Request request, String clientId, Fields consumer) {
         GroupId group = services.groups().admit(request.caller(), consumer.text("groupName"));
         Map<String, Subscription> subscriptions = new HashMap<>();
         for (Fields data : consumer.objects("subscriptionDataSet")) {
-            subscriptions.put(data.text("topic"), Subscription.of(data, services.records()));
+            subscriptions.put(data.text("topic"), subscription(data));
         }
         Member member = member(request, clientId, services.clock(), consumer, subscriptions);
         String retry = Names.RETRY + group.name();
@@ -111,6 +121,14 @@ final class Heartbeats {
         return completedFuture(null);
     }
 
+    private Subscription subscription(Fields data) {
+        try {
+            return Subscription.of(data, services.records());
+        } catch (RefusedException wrong) {
+            throw new Rejection(ResponseCode.SUBSCRIPTION_PARSE_FAILED, wrong.refusal().message());
+        }
+    }
+
     void unregister(Request request) {
         TenantId tenant = request.caller().tenant();
         clients.stoppedProducing(
@@ -123,7 +141,7 @@ final class Heartbeats {
     }
 
     void checkSubscription(Request request) {
-        Subscription.of(request.json().object("subscriptionData"), services.records());
+        subscription(request.json().object("subscriptionData"));
         request.reply();
     }
 
@@ -142,7 +160,7 @@ final class Heartbeats {
     void lock(Request request) {
         Fields body = request.json();
         GroupId group = services.groups().admit(request.caller(), body.text("consumerGroup"));
-        String clientId = clientId(body, "clientId");
+        String clientId = name(body, "clientId");
         List<Object> locked = new ArrayList<>();
         for (Fields queue : body.objects("mqSet")) {
             GroupOffsets.QueueId id = queueId(request, queue);

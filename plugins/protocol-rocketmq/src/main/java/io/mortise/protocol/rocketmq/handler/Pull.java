@@ -4,9 +4,9 @@ package io.mortise.protocol.rocketmq.handler;
 
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.QueueReaders;
 import io.mortise.protocol.rocketmq.mapping.Filter;
 import io.mortise.protocol.rocketmq.mapping.StoredForm;
-import io.mortise.protocol.rocketmq.session.QueueReaders;
 import io.mortise.protocol.rocketmq.session.RemotingConnection;
 import io.mortise.protocol.rocketmq.session.Request;
 import io.mortise.spi.Reason;

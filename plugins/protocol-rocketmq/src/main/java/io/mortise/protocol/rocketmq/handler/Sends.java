@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -65,7 +64,7 @@ final class Sends {
             return;
         }
         if (message.transactional()) {
-            joinGroup(request, fields.text(names.group()));
+            joinGroup(request, Heartbeats.name(fields, names.group()));
         }
         boolean batch =
                 fields.flag(names.batch(), false)
@@ -103,15 +102,7 @@ final class Sends {
     private void joinGroup(Request request, String name) {
         var group = new GroupId(request.caller().tenant(), name);
         if (!remoting.clients().produces(group, request.connection())) {
-            remoting.clients()
-                    .producing(
-                            group,
-                            Heartbeats.member(
-                                    request,
-                                    request.connection().address(),
-                                    services.clock(),
-                                    Fields.NONE,
-                                    Map.of()));
+            Heartbeats.produce(remoting, request, name, request.connection().address());
         }
     }
 

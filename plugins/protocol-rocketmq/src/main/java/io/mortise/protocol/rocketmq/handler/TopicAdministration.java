@@ -133,17 +133,19 @@ final class TopicAdministration {
     private static @Nullable String messageType(Fields attributes) {
         String type = null;
         for (String name : attributes.values().keySet()) {
-            switch (name) {
-                case "+" + TYPE, TYPE -> type = attributes.text(name).toUpperCase(Locale.ROOT);
-                case "-" + TYPE -> type = TopicSettings.DEFAULT.messageType();
-                default ->
-                        throw invalid(
-                                "Mortise knows the attribute "
-                                        + TYPE
-                                        + " only, not '"
-                                        + name
-                                        + "'; 'mortise topic' sets retention and compaction");
-            }
+            type =
+                    switch (name) {
+                        case "+" + TYPE, TYPE -> attributes.text(name).toUpperCase(Locale.ROOT);
+                        case "-" + TYPE -> TopicSettings.DEFAULT.messageType();
+                        default ->
+                                throw invalid(
+                                        "Mortise knows the attribute "
+                                                + TYPE
+                                                + " only, not '"
+                                                + name
+                                                + "'; 'mortise topic' sets retention and"
+                                                + " compaction");
+                    };
         }
         if (type != null && !TopicSettings.MESSAGE_TYPES.contains(type)) {
             throw invalid(

@@ -4,7 +4,9 @@ package io.mortise.protocol.rocketmq.session;
 
 import io.mortise.protocol.rocketmq.codec.RequestCode;
 import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.HalfMessages;
 import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.core.Subscription;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -90,12 +92,10 @@ public final class Clients {
     }
 
     /** On the member's loop. It is asked about its group's transactions from now on. */
-    public synchronized void producing(GroupId group, Member member) {
+    public synchronized void producing(GroupId group, Member member, HalfMessages.Checker checker) {
         if (!member.connection().ending() && producers.put(group, member) == null) {
             checkers.computeIfAbsent(member.connection(), _ -> new HashMap<>())
-                    .put(
-                            group,
-                            services.halfMessages().join(group, new TransactionChecker(member)));
+                    .put(group, services.halfMessages().join(group, checker));
         }
     }
 

@@ -4,6 +4,7 @@ package io.mortise.protocol.rocketmq.session;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
 import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.protocol.rocketmq.core.Subscription;
 
 import java.util.Map;
 
@@ -11,7 +12,7 @@ import java.util.Map;
  * A client in a producer or consumer group, as its last heartbeat has it.
  *
  * @param seenMillis of that heartbeat, since 1970
- * @param data RocketMQ's ConsumerData or ProducerData as it came
+ * @param data RocketMQ's ConsumerData as it came; empty for a producer
  * @param subscriptions by topic; a producer has none
  */
 public record Member(

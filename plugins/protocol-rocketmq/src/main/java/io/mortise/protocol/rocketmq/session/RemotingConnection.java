@@ -9,6 +9,7 @@ import io.mortise.protocol.rocketmq.codec.MalformedException;
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.Caller;
 import io.mortise.protocol.rocketmq.core.Listening;
+import io.mortise.protocol.rocketmq.core.QueueReaders;
 import io.mortise.protocol.rocketmq.core.Sender;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.spi.Registration;

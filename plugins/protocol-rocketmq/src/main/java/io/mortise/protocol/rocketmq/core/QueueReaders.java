@@ -1,9 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.protocol.rocketmq.session;
+package io.mortise.protocol.rocketmq.core;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
-import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.mapping.Filter;
 import io.mortise.protocol.rocketmq.mapping.StoredForm;
 import io.mortise.spi.broker.Partition;
@@ -64,7 +63,7 @@ public final class QueueReaders {
         }
     }
 
-    QueueReaders(Services services, Executor loop, InetSocketAddress storeHost) {
+    public QueueReaders(Services services, Executor loop, InetSocketAddress storeHost) {
         this.services = services;
         this.loop = loop;
         this.storeHost = storeHost;
@@ -97,7 +96,7 @@ public final class QueueReaders {
     }
 
     /** Of those that were not asked for since the last call. */
-    void closeIdle() {
+    public void closeIdle() {
         for (Iterator<Reading> each = readings.values().iterator(); each.hasNext(); ) {
             Reading reading = each.next();
             if (!reading.used) {
@@ -108,7 +107,7 @@ public final class QueueReaders {
         }
     }
 
-    void close() {
+    public void close() {
         closed = true;
         readings.values().forEach(it -> it.reader.close());
         readings.clear();

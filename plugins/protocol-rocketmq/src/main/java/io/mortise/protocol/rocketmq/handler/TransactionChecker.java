@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.protocol.rocketmq.session;
+package io.mortise.protocol.rocketmq.handler;
 
 import io.mortise.protocol.rocketmq.codec.Properties;
 import io.mortise.protocol.rocketmq.codec.RequestCode;
@@ -8,6 +8,8 @@ import io.mortise.protocol.rocketmq.core.Caller;
 import io.mortise.protocol.rocketmq.core.HalfMessages;
 import io.mortise.protocol.rocketmq.mapping.MessageIds;
 import io.mortise.protocol.rocketmq.mapping.StoredForm;
+import io.mortise.protocol.rocketmq.session.Member;
+import io.mortise.protocol.rocketmq.session.RemotingConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

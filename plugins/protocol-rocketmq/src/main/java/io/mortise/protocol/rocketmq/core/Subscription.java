@@ -1,10 +1,10 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.protocol.rocketmq.session;
+package io.mortise.protocol.rocketmq.core;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
-import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.mapping.Filter;
+import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Records;
 
@@ -16,24 +16,19 @@ import io.mortise.spi.broker.Records;
  */
 public record Subscription(
         String type, String expression, long version, Filter filter, Fields data) {
-    /** Reads RocketMQ's SubscriptionData; a {@link Rejection} says what is wrong with it. */
+    /** Reads RocketMQ's SubscriptionData; a {@link RefusedException} says what is wrong with it. */
     public static Subscription of(Fields data, Records records) {
         if (data.flag("classFilterMode", false)) {
-            throw new Rejection(
-                    ResponseCode.SUBSCRIPTION_PARSE_FAILED,
-                    "Mortise runs no filter classes: use tags or SQL92");
+            throw new RefusedException(
+                    Reason.UNSUPPORTED, "Mortise runs no filter classes: use tags or SQL92");
         }
         String type = data.text("expressionType", "TAG");
         String expression = data.text("subString", "*");
-        try {
-            return new Subscription(
-                    type,
-                    expression,
-                    data.number("subVersion", 0),
-                    Filter.of(type, expression, records),
-                    data);
-        } catch (RefusedException wrong) {
-            throw new Rejection(ResponseCode.SUBSCRIPTION_PARSE_FAILED, wrong.refusal().message());
-        }
+        return new Subscription(
+                type,
+                expression,
+                data.number("subVersion", 0),
+                Filter.of(type, expression, records),
+                data);
     }
 }

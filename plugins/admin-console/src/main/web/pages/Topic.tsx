@@ -25,6 +25,7 @@ interface Details extends TopicRow {
     mqtt?: { publish: string; filter: string };
     kafka?: { topic: string };
     amqp?: { exchange: string; routingKey: string; bindingKey: string };
+    rocketmq?: { topic: string };
   };
   partitionDetails: {
     partition: number;
@@ -104,7 +105,7 @@ export function Topic({ name, tab }: { name: string; tab?: string }) {
 /** One word of a shell, whatever it holds. */
 const quoted = (text: string) => (/^[\w./][\w./-]*$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
 
-function Protocols({ names: { mqtt, kafka, amqp } }: Pick<Details, "names">) {
+function Protocols({ names: { mqtt, kafka, amqp, rocketmq } }: Pick<Details, "names">) {
   const endpoint = useEndpoint();
   const [m, k, a] = [endpoint("mqtt", 1883), endpoint("kafka", 9092), endpoint("amqp", 5672)];
   const code = (text: string) => (
@@ -112,7 +113,7 @@ function Protocols({ names: { mqtt, kafka, amqp } }: Pick<Details, "names">) {
       <TextOr value={text} otherwise="any" />
     </code>
   );
-  if (!mqtt && !kafka && !amqp)
+  if (!mqtt && !kafka && !amqp && !rocketmq)
     return (
       <Card>
         <Empty title="No protocol reaches this topic" />
@@ -168,6 +169,16 @@ function Protocols({ names: { mqtt, kafka, amqp } }: Pick<Details, "names">) {
               />
             )}
           </div>
+        </Card>
+      )}
+      {rocketmq && (
+        <Card title="As RocketMQ">
+          <Facts
+            rows={[
+              ["Topic", code(rocketmq.topic)],
+              ["Key of a message", "its message group, or its first key"],
+            ]}
+          />
         </Card>
       )}
     </>

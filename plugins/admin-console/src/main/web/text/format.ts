@@ -36,7 +36,7 @@ export function localTime(millis: number): string {
   return shifted?.replace("T", " ").slice(0, -1) ?? String(millis);
 }
 
-const PROTOCOLS: Record<string, string> = { mqtt: "MQTT", kafka: "Kafka", amqp: "AMQP" };
+const PROTOCOLS: Record<string, string> = { mqtt: "MQTT", kafka: "Kafka", amqp: "AMQP", rocketmq: "RocketMQ" };
 
 export const protocolName = (id: string) => (Object.hasOwn(PROTOCOLS, id) ? PROTOCOLS[id] : id);
 

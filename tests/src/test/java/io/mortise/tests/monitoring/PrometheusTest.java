@@ -90,6 +90,7 @@ class PrometheusTest {
                                         "protocol-mqtt",
                                         "protocol-kafka",
                                         "protocol-amqp",
+                                        "protocol-rocketmq",
                                         "storage-segment",
                                         "storage-rocksdb",
                                         "storage-memory",

@@ -295,6 +295,37 @@
             <artifactId>pax-exam-link-assembly</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <!-- With the remoting client; without its own Netty, its fork of RocksDB and its log files. -->
+            <groupId>org.apache.rocketmq</groupId>
+            <artifactId>rocketmq-tools</artifactId>
+            <version>${rocketmq.version}</version>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>io.grpc</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>io.opentelemetry</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>com.google.protobuf</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>com.squareup.okio</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>com.github.luben</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>at.yawk.lz4</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>com.github.ben-manes.caffeine</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>org.yaml</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>org.slf4j</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>org.awaitility</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>org.apache.tomcat</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-rocksdb</artifactId></exclusion>
+                <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-proto</artifactId></exclusion>
+                <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-logback-classic</artifactId></exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <!-- What that client needs of the excluded. -->
+            <groupId>io.opentelemetry</groupId>
+            <artifactId>opentelemetry-api</artifactId>
+            <version>${opentelemetry.version}</version>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
@@ -325,6 +356,44 @@
                                 </artifactItem>
                             </artifactItems>
                             <outputDirectory>${project.build.directory}/kafka-clients-3</outputDirectory>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <!-- So does the older RocketMQ client. -->
+                        <id>old-rocketmq-client</id>
+                        <phase>process-test-resources</phase>
+                        <goals>
+                            <goal>copy</goal>
+                        </goals>
+                        <configuration>
+                            <artifactItems>
+                                <artifactItem>
+                                    <groupId>org.apache.rocketmq</groupId>
+                                    <artifactId>rocketmq-client</artifactId>
+                                    <version>${rocketmq-old.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.apache.rocketmq</groupId>
+                                    <artifactId>rocketmq-common</artifactId>
+                                    <version>${rocketmq-old.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.apache.rocketmq</groupId>
+                                    <artifactId>rocketmq-remoting</artifactId>
+                                    <version>${rocketmq-old.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.apache.rocketmq</groupId>
+                                    <artifactId>rocketmq-logging</artifactId>
+                                    <version>${rocketmq-old.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.apache.rocketmq</groupId>
+                                    <artifactId>rocketmq-acl</artifactId>
+                                    <version>${rocketmq-old.version}</version>
+                                </artifactItem>
+                            </artifactItems>
+                            <outputDirectory>${project.build.directory}/rocketmq4</outputDirectory>
                         </configuration>
                     </execution>
                     <execution>

@@ -15,14 +15,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A main class of the test class path in a process of its own, which can be killed. */
-final class JavaProcess implements AutoCloseable {
+public final class JavaProcess implements AutoCloseable {
     private final Process process;
     private final Path log;
 
     /**
      * @param first what comes before the test class path
      */
-    JavaProcess(Path log, List<Path> first, String mainClass, String... arguments)
+    public JavaProcess(Path log, List<Path> first, String mainClass, String... arguments)
             throws IOException {
         String classPath =
                 Stream.concat(
@@ -51,17 +51,17 @@ final class JavaProcess implements AutoCloseable {
                         .start();
     }
 
-    boolean alive() {
+    public boolean alive() {
         return process.isAlive();
     }
 
     /** What it has printed so far. */
-    String output() throws IOException {
+    public String output() throws IOException {
         return new String(Files.readAllBytes(log), UTF_8);
     }
 
     /** The end of {@link #output}, for a failure's message. */
-    String tail() throws IOException {
+    public String tail() throws IOException {
         String all = output();
         return all.substring(Math.max(0, all.length() - 6000));
     }

@@ -1,0 +1,185 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.rocketmq;
+
+import static io.mortise.tests.rocketmq.RocketClients.message;
+import static io.mortise.tests.rocketmq.RocketClients.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.spi.testing.Await;
+import io.mortise.tests.kafka.JavaProcess;
+
+import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.producer.LocalTransactionState;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.client.producer.SendStatus;
+import org.apache.rocketmq.client.producer.TransactionMQProducer;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.remoting.exception.RemotingException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** kill -9 under sends and transactions. */
+class KilledBrokerTest {
+    private static final int KILLS = Boolean.getBoolean("mortise.deep") ? 10 : 1;
+
+    @TempDir Path home;
+
+    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger numbers = new AtomicInteger();
+    private volatile boolean decided;
+
+    /** The broker's process. */
+    static final class Main {
+        private Main() {}
+
+        public static void main(String[] arguments) throws Exception {
+            RocketBroker.builder(
+                            Path.of(arguments[0]),
+                            RocketBroker.QUICK + ", transactionCheckMax: 10000")
+                    .port("rocketmq", Integer.parseInt(arguments[1]))
+                    .start();
+            System.out.println("is serving");
+            System.in.readAllBytes(); // ends with the test's process at the latest
+            System.exit(0);
+        }
+    }
+
+    private JavaProcess start(int port) throws IOException {
+        var process =
+                new JavaProcess(
+                        home.resolve("log"),
+                        List.of(),
+                        Main.class.getName(),
+                        home.resolve("data").toString(),
+                        Integer.toString(port));
+        Await.until(
+                "the broker",
+                () -> {
+                    try {
+                        assertThat(process.alive()).as(process.tail()).isTrue();
+                        return process.output().contains("is serving");
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+        return process;
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // the only way to a heartbeat now, and not in 30 seconds
+    void nothingAcknowledgedIsLostAndNoHalfMessageAppears() throws Exception {
+        int port;
+        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        for (int life = 0; life < KILLS; life++) {
+            sendUntilKilled(port, life + 1);
+        }
+        try (JavaProcess _ = start(port);
+                var clients = new RocketClients("127.0.0.1:" + port);
+                var wire = new WireClient(port)) {
+            assertThat(wire.call(14, "consumerGroup=marker topic=t queueId=0", "").getExtFields())
+                    .containsEntry("offset", Integer.toString(KILLS));
+            RocketClients.Inbox inbox = clients.read("g", "t");
+            // Another producer of the group, which has sent no half message itself, is asked.
+            decided = true;
+            TransactionMQProducer heir = producer(clients);
+            heir.fetchPublishMessageQueues("t");
+            heir.send(message("t", "plain last"));
+            heir.getDefaultMQProducerImpl().getMqClientFactory().sendHeartbeatToAllBrokerWithLock();
+            Set<String> missing = new HashSet<>(acknowledged);
+            missing.removeIf(it -> it.startsWith("rollback"));
+            Set<String> seen = new HashSet<>();
+            while (!missing.isEmpty()) {
+                String body = text(inbox.next());
+                assertThat(body).doesNotStartWith("rollback");
+                assertThat(seen.add(body)).as("once: " + body).isTrue();
+                missing.remove(body);
+            }
+        }
+    }
+
+    private TransactionMQProducer producer(RocketClients clients) throws Exception {
+        TransactionMQProducer producer = clients.transactional("p", this::outcome, this::outcome);
+        producer.setRetryTimesWhenSendFailed(0);
+        return producer;
+    }
+
+    private LocalTransactionState outcome(Message message) {
+        if (text(message).contains("late") && !decided) {
+            return LocalTransactionState.UNKNOW;
+        }
+        return text(message).startsWith("commit")
+                ? LocalTransactionState.COMMIT_MESSAGE
+                : LocalTransactionState.ROLLBACK_MESSAGE;
+    }
+
+    private void sendUntilKilled(int port, int marker) throws Exception {
+        List<Thread> senders = new ArrayList<>();
+        try (var clients = new RocketClients("127.0.0.1:" + port)) {
+            try (JavaProcess _ = start(port);
+                    var wire = new WireClient(port)) {
+                TransactionMQProducer producer = producer(clients);
+                int before = acknowledged.size();
+                for (int i = 0; i < 4; i++) {
+                    senders.add(Thread.ofPlatform().start(() -> send(producer)));
+                }
+                Await.until("some sends", () -> acknowledged.size() > before + 300);
+                assertThat(
+                                wire.call(
+                                                15,
+                                                "consumerGroup=marker topic=t queueId=0"
+                                                        + " commitOffset="
+                                                        + marker,
+                                                "")
+                                        .getCode())
+                        .isZero();
+            }
+            for (Thread sender : senders) {
+                sender.join();
+            }
+        }
+    }
+
+    private void send(TransactionMQProducer producer) {
+        List<String> kinds =
+                List.of("plain", "delayed", "commit", "rollback", "commit late", "rollback late");
+        try {
+            while (true) {
+                int number = numbers.incrementAndGet();
+                String kind = kinds.get(number % kinds.size());
+                Message message = message("t", kind + " " + number);
+                if (kind.equals("delayed")) {
+                    message.setDelayTimeLevel(1);
+                }
+                SendResult sent =
+                        kind.equals("plain") || kind.equals("delayed")
+                                ? producer.send(message)
+                                : producer.sendMessageInTransaction(message, null);
+                if (sent.getSendStatus() == SendStatus.SEND_OK) {
+                    acknowledged.add(text(message));
+                }
+            }
+        } catch (MQClientException
+                | RemotingException
+                | MQBrokerException
+                | InterruptedException killed) {
+            // Whether this one is stored, nobody was told.
+        }
+    }
+}

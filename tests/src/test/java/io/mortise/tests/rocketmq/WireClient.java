@@ -1,0 +1,68 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.rocketmq;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import org.apache.rocketmq.remoting.exception.RemotingCommandException;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.HashMap;
+
+/** Single requests on a socket, in frames that RocketMQ's own classes make and read. */
+final class WireClient implements AutoCloseable {
+    private final Socket socket;
+    private final DataInputStream in;
+
+    WireClient(int port) throws IOException {
+        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(60_000);
+        socket.setTcpNoDelay(true);
+        in = new DataInputStream(socket.getInputStream());
+    }
+
+    /**
+     * @param fields as {@code name=value name=value}
+     */
+    static RemotingCommand request(int code, String fields, String body) {
+        RemotingCommand request = RemotingCommand.createRequestCommand(code, null);
+        request.setExtFields(new HashMap<>());
+        for (String field : fields.isEmpty() ? new String[0] : fields.split(" ", -1)) {
+            request.addExtField(field.split("=", 2)[0], field.split("=", 2)[1]);
+        }
+        request.setBody(body.replace('\'', '"').getBytes(UTF_8));
+        return request;
+    }
+
+    RemotingCommand call(int code, String fields, String body) throws Exception {
+        return call(request(code, fields, body));
+    }
+
+    RemotingCommand call(RemotingCommand request) throws Exception {
+        write(request.encode().array());
+        RemotingCommand response;
+        do {
+            response = read();
+        } while (!response.isResponseType() || response.getOpaque() != request.getOpaque());
+        return response;
+    }
+
+    void write(byte[] bytes) throws IOException {
+        socket.getOutputStream().write(bytes);
+    }
+
+    RemotingCommand read() throws IOException, RemotingCommandException {
+        byte[] frame = new byte[in.readInt()];
+        in.readFully(frame);
+        return RemotingCommand.decode(frame);
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

@@ -5,7 +5,7 @@
  * io.mortise.kernel.delivery.DeliveryLoop} per event loop and tenant owns everything here, so
  * nothing needs a lock. It reaches topics and partitions through the SPI only.
  *
- * <p>Imports {@code postings}, {@code record}, {@code routing}, {@code runtime}.
+ * <p>Imports {@code postings}, {@code record}, {@code routing}, {@code runtime}, {@code selector}.
  *
  * <ul>
  *   <li>A slow subscriber costs no memory and misses nothing of QoS 1 ({@code BackpressureTest}).

@@ -72,6 +72,15 @@ class PluginAuthorityTest {
                 .hasMessageContaining("may not change users and rules");
     }
 
+    @Test
+    void aPluginThatIsBoundToAnEarlierMinorVersionGoesOn() throws IOException {
+        String earlier = "io.mortise.spi.security;version=\"[1.0,1.1)\"";
+        PluginStatus status =
+                broker.install(
+                        protocol("io.mortise.spi.security.Operation.values();").imports(earlier));
+        assertThat(status.state()).isEqualTo(PluginState.ACTIVE);
+    }
+
     private static TestBundle protocol(String start) {
         return TestBundle.of("toy")
                 .provider("toy.Toy")

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URL;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -83,10 +84,23 @@ public final class SystemExports {
         offered.forEach(
                 (name, versions) -> {
                     if (BEFORE_STABLE.containsKey(name)) {
+                        addEarlierMinors(versions);
                         versions.add(BEFORE_STABLE.get(name));
                     }
                 });
         return new SystemExports(offered, platformPackages());
+    }
+
+    /**
+     * A plugin that implements one of the kernel's interfaces, to wrap it say, imports only the
+     * minor version that it was compiled against. Later ones add default methods, so it still
+     * works.
+     */
+    private static void addEarlierMinors(Set<Version> versions) {
+        Version present = Collections.max(versions);
+        for (int minor = 0; minor < present.getMinor(); minor++) {
+            versions.add(new Version(present.getMajor(), minor, 0));
+        }
     }
 
     /** For the framework property {@code org.osgi.framework.system.packages.extra}. */

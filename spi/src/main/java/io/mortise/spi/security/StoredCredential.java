@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The parts of {@link UserStore.StoredUser#credential}. Its text is those that there are, in this
@@ -39,30 +40,41 @@ public record StoredCredential(String hash, List<ScramKeys> scram, @Nullable Str
     }
 
     /**
-     * Takes a credential apart. What is not known is the hash, spaces included.
-     *
-     * @throws IllegalArgumentException SCRAM keys or a signing secret are malformed; those of a
-     *     stored user never are
+     * Takes a credential apart. Any text is one: what is not known or is malformed is the hash,
+     * spaces included, and its authenticator's to judge.
      */
     public static StoredCredential parse(String text) {
-        List<ScramKeys> scram = new ArrayList<>();
-        String secret = null;
-        String rest = text;
-        while (!rest.isEmpty()) {
-            int space = rest.lastIndexOf(' ');
-            String part = rest.substring(space + 1);
-            ScramKeys keys = ScramKeys.parse(part);
-            if (keys != null) {
-                scram.add(keys);
-            } else if (part.startsWith(SIGNING)) {
-                byte[] bytes = Base64.getDecoder().decode(part.substring(SIGNING.length()));
-                secret = new String(bytes, StandardCharsets.UTF_8);
-            } else {
-                break;
+        StoredCredential parsed = new StoredCredential(text, List.of(), null);
+        while (true) {
+            StoredCredential further = parsed.withLastPartOfHash();
+            if (further == null) {
+                return parsed;
             }
-            rest = rest.substring(0, Math.max(0, space));
+            parsed = further;
         }
-        return new StoredCredential(rest, scram, secret);
+    }
+
+    /** With the end of the hash taken as keys or a signing secret; null if it is neither. */
+    private @Nullable StoredCredential withLastPartOfHash() {
+        int space = hash.lastIndexOf(' ');
+        String rest = hash.substring(0, Math.max(0, space));
+        String part = hash.substring(space + 1);
+        try {
+            if (part.startsWith(SIGNING)) {
+                byte[] secret = Base64.getDecoder().decode(part.substring(SIGNING.length()));
+                return new StoredCredential(
+                        rest, scram, new String(secret, StandardCharsets.UTF_8));
+            }
+            ScramKeys keys = ScramKeys.parse(part);
+            return keys == null
+                    ? null
+                    : new StoredCredential(
+                            rest,
+                            Stream.concat(scram.stream(), Stream.of(keys)).toList(),
+                            signingSecret);
+        } catch (IllegalArgumentException malformed) {
+            return null;
+        }
     }
 
     /** What {@link #parse} reads. */

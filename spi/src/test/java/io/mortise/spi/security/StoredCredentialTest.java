@@ -3,7 +3,6 @@
 package io.mortise.spi.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -49,11 +48,11 @@ class StoredCredentialTest {
     }
 
     @Test
-    void malformedKeysAreRefused() {
+    void malformedPartsAreSomebodysHash() {
         for (String text :
                 List.of("scram-sha-256$x", "scram-sha-512$1$YQ==$YQ==$YQ==", "signing-secret$")) {
-            assertThatThrownBy(() -> StoredCredential.parse(text))
-                    .isInstanceOf(IllegalArgumentException.class);
+            var signing = new StoredCredential(text, List.of(), "secret");
+            assertThat(StoredCredential.parse(signing.text())).isEqualTo(signing);
         }
     }
 

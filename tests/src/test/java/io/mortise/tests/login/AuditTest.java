@@ -105,6 +105,7 @@ class AuditTest {
                 it.call(200, it.owner(), "PUT /users/device", "{'generate': true}")
                         .path("secret")
                         .asText();
+        it.call(200, it.owner(), "PUT /users/device", "{'signingSecret': 'signing-secret'}");
         Path file = data.resolve("audit/0000000000000001.jsonl");
         assertThat(Files.readString(file))
                 .contains("\"connection.url\":\"***\"", "\"status\":401")
@@ -176,6 +177,11 @@ class AuditTest {
         assertThat(it.http().send(request.build(), BodyHandlers.ofString()).statusCode())
                 .isEqualTo(201);
         assertThat(events("ada")).contains("rabbitmq PUT /api/users/bob 200 null");
+
+        it.command("user", "signing-secret", "bob");
+        assertThat(it.http().send(request.GET().build(), BodyHandlers.ofString()).body())
+                .contains("scram-sha-512$")
+                .doesNotContain("signing-secret");
     }
 
     @Test

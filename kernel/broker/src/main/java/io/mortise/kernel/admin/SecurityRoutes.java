@@ -8,7 +8,6 @@ import io.mortise.kernel.config.ClientResources;
 import io.mortise.kernel.config.Role;
 import io.mortise.kernel.security.AccessRules;
 import io.mortise.kernel.security.BrokerSecurity;
-import io.mortise.kernel.security.MetadataUsers;
 import io.mortise.kernel.security.Roles;
 import io.mortise.kernel.security.RuleFaults;
 import io.mortise.spi.Reason;
@@ -121,8 +120,7 @@ public final class SecurityRoutes {
                     Reason.UNKNOWN_RESOURCE,
                     "there is no user '" + name + "'; a new one needs a password");
         }
-        StoredCredential newer =
-                password ? MetadataUsers.parse(name, credential(body, answer)) : null;
+        StoredCredential newer = password ? StoredCredential.parse(credential(body, answer)) : null;
         if (password || signing) {
             UnaryOperator<@Nullable StoredCredential> change =
                     now -> {

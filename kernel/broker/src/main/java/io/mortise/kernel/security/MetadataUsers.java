@@ -81,23 +81,7 @@ public final class MetadataUsers implements UserStore {
 
     private static MetadataRecord record(StoredUser user) {
         check(user);
-        parse(user.name(), user.credential());
         return new UserPut(user.tenant().name(), user.name(), user.credential());
-    }
-
-    /**
-     * Takes apart a credential that somebody wrote.
-     *
-     * @throws RefusedException it is malformed
-     */
-    public static StoredCredential parse(String user, String credential) {
-        try {
-            return StoredCredential.parse(credential);
-        } catch (IllegalArgumentException e) {
-            throw new RefusedException(
-                    Reason.INVALID_REQUEST,
-                    "the credential of user '" + user + "' is malformed: " + e.getMessage());
-        }
     }
 
     /**

@@ -75,7 +75,7 @@ public final class UsersImport {
         StoredCredential stored =
                 StoredCredential.NONE
                         .withSigningSecret(user.signingSecret())
-                        .withPasswordOf(MetadataUsers.parse(user.name(), password(user)));
+                        .withPasswordOf(StoredCredential.parse(password(user)));
         return new StoredUser(user.tenant(), user.name(), stored.text());
     }
 

@@ -263,7 +263,6 @@ final class AdminRouterTest {
         assertThat(call(200, "GET", "/users", "").toString()).doesNotContain("signs");
         refused(404, "PUT", "/users/bob", "{'signingSecret':null}", "no user 'bob'");
         refused(400, "PUT", "/users/ann", "{'signingSecret':''}", "1 to 256 characters");
-        refused(400, "PUT", "/users/ann", "{'credential':'scram-sha-256$1'}", "malformed");
         refused(400, "PUT", "/users/ann", "{}", "'password' or a 'credential'");
         JsonNode rule =
                 call(

@@ -26,6 +26,7 @@ import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.Security;
+import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore.StoredUser;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
@@ -773,6 +774,18 @@ final class BrokerSecurityTest {
             assertThat(imports.run(file)).isEqualTo(0);
             assertThat(empty.allowed(ANN, "h", Operation.READ, ResourceType.TOPIC, "t")).isTrue();
             assertThat(own.image().rules().size()).isEqualTo(1);
+
+            imports.run(
+                    UsersFile.read("users.yaml", "users: [{name: ann, signingSecret: 012345}]"));
+            imports.run(
+                    UsersFile.read(
+                            "users.yaml",
+                            "users: [{name: ann, signingSecret: later}, {name: bob, signingSecret:"
+                                    + " only}]"));
+            assertThat(ownUsers.all(TenantId.DEFAULT))
+                    .map(it -> StoredCredential.parse(it.credential()))
+                    .extracting(it -> it.hash().isEmpty() + " " + it.signingSecret())
+                    .containsExactly("false 012345", "true only");
             empty.close();
         }
         real.close();

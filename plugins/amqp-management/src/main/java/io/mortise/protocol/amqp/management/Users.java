@@ -92,7 +92,7 @@ final class Users {
     Runnable change(String name, Fields body) {
         List<AccessRule> wanted = new ArrayList<>();
         tags(body).forEach(tag -> wanted.addAll(Tag.rules(tag, name)));
-        StoredCredential newer = parse(credential(body));
+        StoredCredential newer = StoredCredential.parse(credential(body));
         return () -> {
             guest.settle();
             access.users()
@@ -104,14 +104,6 @@ final class Users {
                     .join();
             access.change(tagRules(name), wanted).toCompletableFuture().join();
         };
-    }
-
-    private static StoredCredential parse(String credential) {
-        try {
-            return StoredCredential.parse(credential);
-        } catch (IllegalArgumentException e) {
-            throw ApiException.badRequest("password_hash is malformed: " + e.getMessage());
-        }
     }
 
     private List<AccessRule> tagRules(String user) {

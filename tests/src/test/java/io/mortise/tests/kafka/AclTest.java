@@ -17,12 +17,19 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.tools.AclCommand;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -142,6 +149,27 @@ class AclTest {
         assertThat(acls.refused(add + "--operation TwoPhaseCommit --transactional-id x"))
                 .contains("no effect");
         assertThat(broker.command("acl list")).doesNotContain("dan");
+    }
+
+    /**
+     * Go's clients send 0 for what their users leave out; Terraform's users name the cluster "*".
+     */
+    @Test
+    void aMalformedFilterDeletesNothingAndTheClusterHasOneName() throws Exception {
+        try (var client = new SchemaClient(broker.port("kafka"), "").logIn("root")) {
+            for (ApiKeys api :
+                    List.of(ApiKeys.DESCRIBE_ACLS, ApiKeys.DELETE_ACLS, ApiKeys.CREATE_ACLS)) {
+                assertThat(SchemaClient.find(client.call(api, 3, Map.of()), "error_code"))
+                        .containsExactly(Errors.INVALID_REQUEST.code());
+            }
+        }
+        var acl =
+                new AclBinding(
+                        new ResourcePattern(ResourceType.CLUSTER, "*", PatternType.LITERAL),
+                        new AccessControlEntry(
+                                "User:gus", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW));
+        assertThatThrownBy(() -> root.createAcls(List.of(acl)).all().get())
+                .hasMessageContaining("kafka-cluster");
     }
 
     @Test

@@ -22,16 +22,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * A user who may nothing calls every version of every API that is advertised, about a topic, a
- * group and a transactional id that exist. An API without an expectation here fails.
+ * group and a transactional id that exist. An API without an expectation here fails. Two users with
+ * half of the rights call those that need the other half.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
@@ -65,6 +69,11 @@ class RightsOfEveryApiTest {
     void start(@TempDir Path data) throws Exception {
         broker = new SecuredBroker(data, "");
         broker.user("nobody");
+        broker.user("with-topics");
+        broker.command("acl add --user with-topics *");
+        broker.user("without-topics");
+        broker.command("acl add --user without-topics --resource group *");
+        broker.command("acl add --user without-topics --resource transaction *");
         root = broker.admin("root");
         topicId =
                 root.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).topicId(TOPIC).get();
@@ -151,25 +160,59 @@ class RightsOfEveryApiTest {
 
     @TestFactory
     Stream<DynamicTest> aUserWhoMayNothingGetsNothing() throws IOException {
-        Struct advertised;
-        try (SchemaClient client = connect()) {
-            advertised = client.call(ApiKeys.API_VERSIONS, 0, Map.of());
-        }
-        return Stream.of(advertised.getArray("api_keys"))
-                .map(Struct.class::cast)
-                .map(
-                        it ->
-                                DynamicTest.dynamicTest(
-                                        ApiKeys.forId(it.getShort("api_key")).name,
-                                        () -> walk(it)));
+        return walk("nobody", _ -> true);
     }
 
-    private void walk(Struct advertised) throws Exception {
-        ApiKeys api = ApiKeys.forId(advertised.getShort("api_key"));
+    @TestFactory
+    Stream<DynamicTest> rightsOnTopicsOpenNoGroupOrTransaction() throws IOException {
+        return walk(
+                "with-topics",
+                api ->
+                        api != ApiKeys.PRODUCE
+                                && names(
+                                        api,
+                                        "group_id|groups|groups_names|group_ids|transactional_ids?"));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> rightsOnGroupsAndTransactionsOpenNoTopic() throws IOException {
+        // Kafka Streams' topology is made up here, and acknowledgements need a session.
+        return walk(
+                "without-topics",
+                api ->
+                        api != ApiKeys.STREAMS_GROUP_HEARTBEAT
+                                && api != ApiKeys.SHARE_ACKNOWLEDGE
+                                && names(api, "topics|topic_data|subscribed_topic_names"));
+    }
+
+    /** Whether a request has such a field. */
+    private static boolean names(ApiKeys api, String fields) {
+        String schema = api.messageType.requestSchemas()[api.latestVersion()].toString();
+        return Pattern.compile("[{,](" + fields + "):").matcher(schema).find();
+    }
+
+    private Stream<DynamicTest> walk(String user, Predicate<ApiKeys> wanted) throws IOException {
+        Struct advertised;
+        try (SchemaClient client = connect(user)) {
+            advertised = client.call(ApiKeys.API_VERSIONS, 0, Map.of());
+        }
+        List<DynamicTest> tests = new ArrayList<>();
+        for (Object item : advertised.getArray("api_keys")) {
+            Struct versions = (Struct) item;
+            ApiKeys api = ApiKeys.forId(versions.getShort("api_key"));
+            if (wanted.test(api)) {
+                tests.add(DynamicTest.dynamicTest(api.name, () -> call(user, api, versions)));
+            }
+        }
+        assertThat(tests).isNotEmpty();
+        return tests.stream();
+    }
+
+    private void call(String user, ApiKeys api, Struct versions) throws Exception {
         Expected expected = expected(api);
-        int first = Math.max(api.oldestVersion(), advertised.getShort("min_version"));
-        for (int version = first; version <= advertised.getShort("max_version"); version++) {
-            try (SchemaClient client = connect()) {
+        int first = Math.max(api.oldestVersion(), versions.getShort("min_version"));
+        for (int version = first; version <= versions.getShort("max_version"); version++) {
+            try (SchemaClient client = connect(user)) {
                 check(api, version, expected, client.call(api, version, values(api, version)));
             }
         }
@@ -239,12 +282,23 @@ class RightsOfEveryApiTest {
             case PRODUCE ->
                     values.put(
                             "transactional_id", version % 2 == 0 ? Optional.empty() : TRANSACTION);
+            case SHARE_FETCH ->
+                    values.putAll(
+                            Map.of(
+                                    "group_id",
+                                    "share",
+                                    "acknowledgement_batches",
+                                    List.of(),
+                                    "max_records",
+                                    1));
+            case ALTER_SHARE_GROUP_OFFSETS, DELETE_SHARE_GROUP_OFFSETS ->
+                    values.put("group_id", "share");
             default -> {}
         }
         return values;
     }
 
-    private SchemaClient connect() throws IOException {
-        return new SchemaClient(broker.port("kafka"), "walk").logIn("nobody");
+    private SchemaClient connect(String user) throws IOException {
+        return new SchemaClient(broker.port("kafka"), "walk").logIn(user);
     }
 }

@@ -35,6 +35,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.security.oauthbearer.ClientJwtValidator;
+import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.PasswordCallback;
 
 /**
  * Logging in by SCRAM, OAUTHBEARER and certificates, and administering users by their SCRAM keys.
@@ -282,12 +287,32 @@ class SaslTest {
     void afterHandshakeZeroMessagesComeBare() throws Exception {
         try (var client = new SchemaClient(broker.port("kafka"), "")) {
             client.call(ApiKeys.SASL_HANDSHAKE, 0, Map.of("mechanism", SHA_256));
-            client.sendFrame("n,,n=root,r=abc".getBytes(UTF_8));
-            assertThat(new String(client.receiveFrame(), UTF_8))
-                    .startsWith("r=abc")
-                    .endsWith(",i=10000");
-            client.sendFrame("c=biws,r=abc,p=AAAA".getBytes(UTF_8));
-            assertThat(client.ended()).isTrue();
+            var sasl =
+                    new ScramSaslClient(
+                            org.apache.kafka.common.security.scram.internals.ScramMechanism
+                                    .SCRAM_SHA_256,
+                            SaslTest::asRoot);
+            byte[] message = sasl.evaluateChallenge(new byte[0]);
+            while (!sasl.isComplete()) {
+                client.sendFrame(message);
+                message = sasl.evaluateChallenge(client.receiveFrame());
+            }
+
+            assertThat(
+                            SchemaClient.find(
+                                    client.call(ApiKeys.METADATA, 1, Map.of("name", "t")),
+                                    "error_code"))
+                    .containsOnly((short) 0);
+        }
+    }
+
+    private static void asRoot(Callback[] callbacks) {
+        for (Callback callback : callbacks) {
+            if (callback instanceof NameCallback name) {
+                name.setName("root");
+            } else if (callback instanceof PasswordCallback password) {
+                password.setPassword("root-secret".toCharArray());
+            }
         }
     }
 

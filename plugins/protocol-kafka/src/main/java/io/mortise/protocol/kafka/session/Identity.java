@@ -47,6 +47,9 @@ public final class Identity {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.mortise.connections");
 
+    /** Longer times overflow in clients' timers, which then log in again without end. */
+    private static final long MAX_TOLD_MILLIS = Integer.MAX_VALUE;
+
     private final LoginRules logins;
     private final Security security;
     private final InetSocketAddress remote;
@@ -75,7 +78,7 @@ public final class Identity {
      * newer one before that (KIP-368).
      */
     public long lifeMillis() {
-        return exchange == null ? lifeMillis : 0;
+        return exchange == null ? Math.min(lifeMillis, MAX_TOLD_MILLIS) : 0;
     }
 
     @Nullable Principal principalIfKnown() {

@@ -209,30 +209,38 @@ class RightsOfEveryApiTest {
     }
 
     private void call(String user, ApiKeys api, Struct versions) throws Exception {
-        Expected expected = expected(api);
         int first = Math.max(api.oldestVersion(), versions.getShort("min_version"));
         for (int version = first; version <= versions.getShort("max_version"); version++) {
             try (SchemaClient client = connect(user)) {
-                check(api, version, expected, client.call(api, version, values(api, version)));
+                check(
+                        api,
+                        version,
+                        user.equals("without-topics"),
+                        client.call(api, version, values(api, version)));
             }
         }
         assertThat(root.listTopics().names().get()).containsExactly(TOPIC);
     }
 
-    private static void check(ApiKeys api, int version, Expected expected, Struct answer) {
+    private static void check(ApiKeys api, int version, boolean seesGroups, Struct answer) {
         List<Errors> errors =
                 SchemaClient.find(answer, "error_code").stream()
                         .map(it -> Errors.forCode((Short) it))
                         .toList();
         String said = "%s v%d: %s".formatted(api, version, answer);
-        if (expected != Expected.DENIED) {
+        if (expected(api) != Expected.DENIED) {
             assertThat(answer.toString()).as(said).doesNotContain("hidden", "root");
         } else if (api == ApiKeys.DESCRIBE_LOG_DIRS && version < 3) { // has no field for it
             assertThat(answer.getArray("results")).as(said).isEmpty();
         } else {
             assertThat(errors).as(said).containsAnyElementsOf(DENIALS);
-            assertThat(errors.stream().filter(it -> it != Errors.NONE))
+            // Who may use groups learns that this one is no share group.
+            assertThat(errors)
                     .as(said)
+                    .filteredOn(
+                            it ->
+                                    it != Errors.NONE
+                                            && !(seesGroups && it == Errors.GROUP_ID_NOT_FOUND))
                     .isSubsetOf(DENIALS);
         }
     }
@@ -290,9 +298,9 @@ class RightsOfEveryApiTest {
                                     "acknowledgement_batches",
                                     List.of(),
                                     "max_records",
+                                    1,
+                                    "max_bytes",
                                     1));
-            case ALTER_SHARE_GROUP_OFFSETS, DELETE_SHARE_GROUP_OFFSETS ->
-                    values.put("group_id", "share");
             default -> {}
         }
         return values;

@@ -328,6 +328,26 @@ class SaslTest {
                 "not signed by a known key");
     }
 
+    /** kcat cannot be given a signed token, so librdkafka gets it from Python. */
+    @Test
+    void librdkafkaLogsInWithAToken() throws Exception {
+        Files.writeString(
+                folder.resolve("bearer.py"),
+                """
+                import sys, time
+                from confluent_kafka import Producer
+                producer = Producer({
+                    'bootstrap.servers': sys.argv[1], 'security.protocol': 'SASL_PLAINTEXT',
+                    'sasl.mechanism': 'OAUTHBEARER', 'oauth_cb': lambda _: (sys.argv[2], time.time() + 600)})
+                producer.produce('t', b'x', on_delivery=lambda error, _: print('error:', error))
+                producer.flush(120)
+                """);
+        String token = token(signer, claims().subject("root"));
+
+        assertThat(run("/usr/bin/python3 bearer.py " + broker.bootstrap() + " " + token))
+                .contains("error: None");
+    }
+
     @Test
     void anUnsignedTokenIsRefused() throws Exception {
         assertRefused(
@@ -369,18 +389,48 @@ class SaslTest {
         try (var brief =
                         new SecuredBroker(
                                 data, "  protocol-kafka: {connections.max.reauth.ms: 1000}");
-                Admin admin = Admin.create(brief.as(SHA_256, "root", "root-secret"));
-                var client = new SchemaClient(brief.port("kafka"), "")) {
+                Admin admin = Admin.create(brief.as(SHA_256, "root", "root-secret"))) {
             while (SecuredBroker.metric(admin.metrics(), "successful-reauthentication-total")
                     == 0) {
                 admin.listTopics().names().get();
             }
-            Struct answer =
-                    client.call(ApiKeys.SASL_HANDSHAKE, 1, Map.of("mechanism", "OAUTHBEARER"));
-            assertThat(answer.get("error_code"))
-                    .isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM.code());
-            assertThat((Object[]) answer.get("mechanisms"))
-                    .containsExactly("PLAIN", SHA_256, SHA_512);
+            try (var client = new SchemaClient(brief.port("kafka"), "")) {
+                Struct answer =
+                        client.call(ApiKeys.SASL_HANDSHAKE, 1, Map.of("mechanism", "OAUTHBEARER"));
+                assertThat(answer.get("error_code"))
+                        .isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM.code());
+                assertThat((Object[]) answer.get("mechanisms"))
+                        .containsExactly("PLAIN", SHA_256, SHA_512);
+            }
+        }
+    }
+
+    /**
+     * The third connection, whose token lasts a second longer, shows when the others have expired.
+     */
+    @Test
+    void anExpiredSessionMayFinishLoggingInAndDoNothingElse() throws Exception {
+        try (var renewing = new SchemaClient(broker.port("kafka"), "");
+                var stalling = new SchemaClient(broker.port("kafka"), "");
+                var idle = new SchemaClient(broker.port("kafka"), "")) {
+            Date expiry = in(4);
+            for (SchemaClient client : List.of(renewing, stalling)) {
+                show(client, claims().expirationTime(expiry));
+                client.call(ApiKeys.SASL_HANDSHAKE, 1, Map.of("mechanism", "OAUTHBEARER"));
+            }
+            show(idle, claims().expirationTime(Date.from(expiry.toInstant().plusSeconds(1))));
+            assertThat(idle.ended()).isTrue();
+
+            assertThat(
+                            lifetime(
+                                    renewing.authenticate(
+                                            "n,,\1auth=Bearer "
+                                                    + token(signer, claims())
+                                                    + "\1\1")))
+                    .isPositive();
+            assertThat(renewing.call(ApiKeys.METADATA, 1, Map.of()).getArray("brokers")).hasSize(1);
+            stalling.send(ApiKeys.METADATA, 1, Map.of());
+            assertThat(stalling.ended()).isTrue();
         }
     }
 

@@ -50,6 +50,9 @@ public final class Identity {
     /** Longer times overflow in clients' timers, which then log in again without end. */
     private static final long MAX_TOLD_MILLIS = Integer.MAX_VALUE;
 
+    /** For a SCRAM client to run its iterations. */
+    private static final long GRACE_MILLIS = 10_000;
+
     private final LoginRules logins;
     private final Security security;
     private final InetSocketAddress remote;
@@ -59,6 +62,7 @@ public final class Identity {
     private @Nullable Future<?> expiry;
     private @Nullable SaslExchange exchange;
     private boolean rawToken;
+    private boolean expired;
 
     /** Of a new connection: unknown yet. */
     public Identity(LoginRules logins, InetSocketAddress remote) {
@@ -143,7 +147,7 @@ public final class Identity {
     }
 
     boolean mayCall(Api api) {
-        return principal != null || api.precedesLogin();
+        return (principal != null && !expired) || api.precedesLogin();
     }
 
     /** A request before any authentication. */
@@ -271,20 +275,30 @@ public final class Identity {
                     "the connection acts for '" + principal.name() + "', and for nobody else");
         }
         principal = accepted;
+        expired = false;
         forgetExpiry();
         lifeMillis = admission.runsOut() ? admission.lifeMillis() : 0;
         if (admission.runsOut()) {
-            expiry =
-                    connection
-                            .loop()
-                            .schedule(
-                                    () -> connection.fail("its credential has expired"),
-                                    lifeMillis,
-                                    TimeUnit.MILLISECONDS);
+            expireIn(connection, lifeMillis);
         }
         connection.identified();
         connection.connection().established();
         return null;
+    }
+
+    private void expireIn(KafkaConnection connection, long millis) {
+        expiry =
+                connection.loop().schedule(() -> expire(connection), millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** A client that is logging in again may finish that, and do nothing else. */
+    private void expire(KafkaConnection connection) {
+        if (exchange == null || expired) {
+            connection.fail("its credential has expired");
+        } else {
+            expired = true;
+            expireIn(connection, GRACE_MILLIS);
+        }
     }
 
     void forgetExpiry() {

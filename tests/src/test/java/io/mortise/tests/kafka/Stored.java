@@ -13,13 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 /** What other programs have left in a broker, Mortise or Apache Kafka. */
 final class Stored {
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(4);
-
     private Stored() {}
 
     /** Of all records up to the topic's present end; none if there is no such topic. */
@@ -62,17 +58,5 @@ final class Stored {
                 .stream()
                 .mapToLong(OffsetAndMetadata::offset)
                 .sum();
-    }
-
-    /** Looks again and again until it is so; false if that takes minutes. */
-    static boolean soon(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
-        while (!condition.call()) {
-            if (System.nanoTime() > deadline) {
-                return false;
-            }
-            TimeUnit.MILLISECONDS.sleep(300);
-        }
-        return true;
     }
 }

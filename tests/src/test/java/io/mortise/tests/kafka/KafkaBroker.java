@@ -36,6 +36,11 @@ final class KafkaBroker implements AutoCloseable {
                         .start();
     }
 
+    /** Takes one that is configured otherwise. */
+    KafkaBroker(EmbeddedBroker broker) {
+        this.broker = broker;
+    }
+
     String bootstrap() {
         return "127.0.0.1:" + broker.port("kafka");
     }

@@ -4,7 +4,9 @@ package io.mortise.tests.kafka;
 
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.BoundField;
@@ -17,6 +19,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -75,14 +78,18 @@ final class MutatedRequests {
     /** Fields that shut out others of their request, unless they are null or empty. */
     private static final Pattern ABSENT =
             Pattern.compile(
-                    ".*(instance_id|_regex|assignments|HEARTBEAT.(topic_partitions|.*_tasks))");
+                    ".*(instance_id|_regex|assignments|deletions|FETCH.*acknowledgement_batches"
+                        + "|HEARTBEAT.(topic_partitions|.*_tasks|.*_offsets|.*(repartition|changelog).*_topics|.*copartition_groups))");
 
     /** Fields whose values only the broker can give. */
     private static final List<String> GIVEN =
             List.of("producer_id", "producer_epoch", "member_id", "member_epoch", "generation_id");
 
+    private static final List<String> MECHANISMS = List.of("PLAIN", "SCRAM-SHA-256", "OAUTHBEARER");
+
     private final Random random;
     private final Map<String, Object> given = new HashMap<>();
+    private String mechanism = "";
     private Uuid topicId = Uuid.ZERO_UUID;
 
     /** One field in so many of the request that is being made is odd. */
@@ -111,19 +118,34 @@ final class MutatedRequests {
     byte[] next(ApiKeys api, short version) {
         oddOneIn = 2 + random.nextInt(20);
         Struct body = struct(api.messageType.requestSchemas()[version], api.name());
-        ByteBuffer header = header(api, version);
-        ByteBuffer frame = ByteBuffer.allocate(header.remaining() + body.sizeOf()).put(header);
-        body.writeTo(frame);
-        return random.nextInt(3) == 0 ? damaged(frame.array()) : frame.array();
+        byte[] frame = frame(api, version, body);
+        return random.nextInt(3) == 0 ? damaged(frame) : frame;
     }
 
-    static ByteBuffer header(ApiKeys api, short version) {
+    /** A good request of version 0. */
+    static byte[] apiVersions() {
+        return frame(ApiKeys.API_VERSIONS, (short) 0, new Struct(ApiVersionsRequestData.SCHEMA_0));
+    }
+
+    /** A good request of version 1, for the mechanism that the next login is of. */
+    byte[] handshake() {
+        mechanism = oneOf(MECHANISMS);
+        var body = new Struct(SaslHandshakeRequestData.SCHEMA_1).set("mechanism", mechanism);
+        return frame(ApiKeys.SASL_HANDSHAKE, (short) 1, body);
+    }
+
+    private static byte[] frame(ApiKeys api, short version, Struct body) {
         var header =
                 new RequestHeaderData()
                         .setRequestApiKey(api.id)
                         .setRequestApiVersion(version)
                         .setClientId("mutant");
-        return MessageUtil.toByteBufferAccessor(header, api.requestHeaderVersion(version)).buffer();
+        ByteBuffer head =
+                MessageUtil.toByteBufferAccessor(header, api.requestHeaderVersion(version))
+                        .buffer();
+        ByteBuffer frame = ByteBuffer.allocate(head.remaining() + body.sizeOf()).put(head);
+        body.writeTo(frame);
+        return frame.array();
     }
 
     private byte[] damaged(byte[] frame) {
@@ -153,7 +175,7 @@ final class MutatedRequests {
     private Object value(Type type, String path) {
         boolean odd = random.nextInt(oddOneIn) == 0;
         boolean absent = odd ? random.nextBoolean() : ABSENT.matcher(path).matches();
-        if (absent && type.isArray() && !odd) {
+        if (absent && type.isArray() && !odd && !path.endsWith("_offsets")) {
             return new Object[0];
         }
         if (absent && type.isNullable()) {
@@ -194,7 +216,8 @@ final class MutatedRequests {
             case "FLOAT64" -> odd ? oneOf(List.of(Double.NaN, -1.0, 0.0, 1e300)) : 1e9;
             case "UUID" -> odd ? new Uuid(0, number) : topicId;
             case "STRING" -> odd ? oneOf(ODD_TEXTS) : text(path);
-            case "BYTES" -> ByteBuffer.wrap(bytes(odd));
+            case "BYTES" ->
+                    ByteBuffer.wrap(path.endsWith("auth_bytes") && !odd ? login() : bytes(odd));
             case "RECORDS" -> records(odd);
             default -> throw new IllegalArgumentException(path + " has the type " + type);
         };
@@ -224,7 +247,7 @@ final class MutatedRequests {
             case "entity_type" -> "client-id";
             case "protocol_type" -> "consumer";
             case "server_assignor" -> "uniform";
-            case "mechanism" -> oneOf(List.of("PLAIN", "SCRAM-SHA-256", "OAUTHBEARER"));
+            case "mechanism" -> oneOf(MECHANISMS);
             case "principal", "principal_filter" -> "User:" + NAME;
             case "host", "host_filter" -> "*";
             case "member_id" -> random.nextBoolean() ? "" : NAME;
@@ -244,6 +267,16 @@ final class MutatedRequests {
                 .filter(path::contains)
                 .findFirst()
                 .orElse("classic");
+    }
+
+    private byte[] login() {
+        String text =
+                switch (mechanism) {
+                    case "PLAIN" -> "\0" + NAME + "\0password";
+                    case "OAUTHBEARER" -> "n,,\1auth=Bearer a.b.c\1\1";
+                    default -> "n,,n=" + NAME + ",r=nonce";
+                };
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     private byte[] bytes(boolean odd) {

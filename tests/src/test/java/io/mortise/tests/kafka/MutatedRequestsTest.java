@@ -4,6 +4,8 @@ package io.mortise.tests.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.config.UsersFile;
 import io.mortise.tests.mqtt.LeakWatch;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -18,6 +20,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ResponseHeaderData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -81,7 +84,7 @@ class MutatedRequestsTest {
     void eachIsAnsweredOrEndsItsConnectionAndHarmsNobodyElse(@TempDir Path data) throws Exception {
         try (var leaks = new LeakWatch();
                 var exceptions = new LoggedExceptions();
-                var broker = new KafkaBroker(data);
+                var broker = start(data);
                 Admin admin = broker.admin()) {
             port = broker.broker().port("kafka");
             List<ApiVersion> all = advertised();
@@ -99,6 +102,21 @@ class MutatedRequestsTest {
         } finally {
             socket.close();
         }
+    }
+
+    /** With rules: without any, the first user that a request makes would shut everybody out. */
+    private static KafkaBroker start(Path data) throws Exception {
+        String rules =
+                """
+                rules:
+                  - {principal: "User:ANONYMOUS", resource: all, pattern: "*"}
+                  - {principal: "User:ANONYMOUS", resource: cluster, pattern: kafka-cluster}
+                """;
+        return new KafkaBroker(
+                EmbeddedBroker.builder(data)
+                        .plugins("storage-segment", "protocol-kafka", "auth-builtin")
+                        .users(UsersFile.read("users.yaml", rules))
+                        .start());
     }
 
     private void besideOthers(KafkaBroker broker, Admin admin, List<ApiVersion> apis, int count)
@@ -140,7 +158,7 @@ class MutatedRequestsTest {
     }
 
     private List<ApiVersion> advertised() throws IOException {
-        write(apiVersions());
+        write(MutatedRequests.apiVersions());
         var versions = new ApiVersionsResponseData();
         read(ApiKeys.API_VERSIONS, (short) 0, versions);
         return new ArrayList<>(versions.apiKeys());
@@ -156,8 +174,17 @@ class MutatedRequestsTest {
         for (ApiVersion next : inOrder) {
             int oldest = Math.max(next.minVersion(), api(next).oldestVersion());
             short version = (short) random.nextInt(oldest, next.maxVersion() + 1);
+            if (api(next) == ApiKeys.SASL_AUTHENTICATE) {
+                beginLogin();
+            }
             exchange(api(next), version, requests.next(api(next), version));
         }
+    }
+
+    private void beginLogin() throws IOException {
+        socket.close();
+        write(requests.handshake());
+        read(ApiKeys.SASL_HANDSHAKE, (short) 1, new SaslHandshakeResponseData());
     }
 
     private void exchange(ApiKeys api, short version, byte[] frame) throws IOException {
@@ -166,7 +193,7 @@ class MutatedRequestsTest {
             write(frame);
             socket.setSoTimeout(mayWait(request) ? MOMENT_MILLIS : PATIENCE_MILLIS);
             if (request instanceof ProduceRequestData produce && produce.acks() == 0) {
-                write(apiVersions());
+                write(MutatedRequests.apiVersions());
                 read(ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsResponseData());
             } else {
                 read(api, version, api.messageType.newResponse());
@@ -224,13 +251,6 @@ class MutatedRequestsTest {
         requests.answered(api, version, bytes.buffer().duplicate());
         into.read(bytes, version);
         assertThat(bytes.remaining()).as("bytes behind %s", into).isZero();
-    }
-
-    private static byte[] apiVersions() {
-        ByteBuffer header = MutatedRequests.header(ApiKeys.API_VERSIONS, (short) 0);
-        byte[] frame = new byte[header.remaining()];
-        header.get(frame);
-        return frame;
     }
 
     private static ApiKeys api(ApiVersion advertised) {

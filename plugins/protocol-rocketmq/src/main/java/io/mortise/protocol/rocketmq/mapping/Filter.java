@@ -10,6 +10,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Records;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.record.Header;
+import io.netty.buffer.ByteBuf;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,7 +24,7 @@ import java.util.regex.Pattern;
 /** What a subscription selects of a topic, by tags or by SQL92. Immutable. */
 public final class Filter {
     /** Selects every message. */
-    public static final Filter ALL = new Filter(_ -> true);
+    public static final Filter ALL = new Filter(_ -> true, List.of());
 
     /** A text, which stays as it is, or one of RocketMQ's own operators with its text. */
     private static final Pattern TEXT_OR_OPERATOR =
@@ -33,8 +34,14 @@ public final class Filter {
 
     private final Predicate<Map<String, String>> condition;
 
-    private Filter(Predicate<Map<String, String>> condition) {
+    /**
+     * What one of the tags looks like in the text of properties; empty unless it selects by tags.
+     */
+    private final List<byte[]> tagProperties;
+
+    private Filter(Predicate<Map<String, String>> condition, List<byte[]> tagProperties) {
         this.condition = condition;
+        this.tagProperties = tagProperties;
     }
 
     /**
@@ -60,7 +67,11 @@ public final class Filter {
         for (String tag : expression.split("\\|\\|", -1)) {
             tags.add(tag.strip());
         }
-        return new Filter(properties -> tags.contains(properties.get(Properties.TAGS)));
+        return new Filter(
+                properties -> tags.contains(properties.get(Properties.TAGS)),
+                tags.stream()
+                        .map(it -> Properties.text(Map.of(Properties.TAGS, it)).getBytes(UTF_8))
+                        .toList());
     }
 
     private static Filter sql(String expression, Records records) {
@@ -77,7 +88,7 @@ public final class Filter {
                                                                     : like(
                                                                             it.group(1),
                                                                             it.group(2)))));
-            return new Filter(properties -> selector.test(headers(properties)));
+            return new Filter(properties -> selector.test(headers(properties)), List.of());
         } catch (IllegalArgumentException wrong) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST, "SQL92 expression: " + wrong.getMessage());
@@ -98,7 +109,39 @@ public final class Filter {
 
     /** Whether it selects a message of the log, of any protocol. */
     public boolean selects(StoredMessage message) {
-        return this == ALL || condition.test(MessageMapping.properties(message));
+        if (this == ALL) {
+            return true;
+        }
+        ByteBuf own = tagProperties.isEmpty() ? null : message.reserved(MessageMapping.LETTER);
+        return own == null ? condition.test(MessageMapping.properties(message)) : tagged(own);
+    }
+
+    /** Looks at the stored bytes: most messages that a tag passes over are never taken apart. */
+    private boolean tagged(ByteBuf reserved) {
+        int from = MessageMapping.propertiesIndex(reserved);
+        while (from < reserved.writerIndex()) {
+            int to =
+                    reserved.indexOf(from, reserved.writerIndex(), (byte) Properties.VALUE_END) + 1;
+            for (int i = 0; i < tagProperties.size(); i++) {
+                if (same(tagProperties.get(i), reserved, from, to)) {
+                    return true;
+                }
+            }
+            from = to == 0 ? reserved.writerIndex() : to;
+        }
+        return false;
+    }
+
+    private static boolean same(byte[] wanted, ByteBuf bytes, int from, int to) {
+        if (wanted.length != to - from) {
+            return false;
+        }
+        for (int i = 0; i < wanted.length; i++) {
+            if (wanted[i] != bytes.getByte(from + i)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether it selects a message with these properties. */

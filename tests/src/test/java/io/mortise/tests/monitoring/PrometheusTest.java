@@ -222,7 +222,7 @@ class PrometheusTest {
             }
         }
         JsonNode last = samples.get(samples.size() - 1);
-        assertThat(last.path("protocols")).hasSize(3);
+        assertThat(last.path("protocols")).hasSize(4);
         assertThat(last.path("sessions").asInt()).isEqualTo(1);
         assertThat(last.path("topics").asInt()).isBetween(2, 3);
         assertThat(last.path("heapBytes").asLong()).isPositive();

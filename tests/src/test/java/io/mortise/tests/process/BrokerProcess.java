@@ -37,6 +37,8 @@ public final class BrokerProcess implements AutoCloseable {
     private final int amqpPort;
     private final int managementPort;
     private final int prometheusPort;
+    private final int rocketMqPort;
+    private final int grpcPort;
     private final String moreConfig;
     private List<String> tracer = List.of();
     private Process process;
@@ -62,13 +64,15 @@ public final class BrokerProcess implements AutoCloseable {
         this.directory = directory;
         this.moreConfig = moreConfig;
         this.home = home;
-        List<Integer> ports = freePorts(6);
+        List<Integer> ports = freePorts(8);
         this.mqttPort = ports.get(0);
         this.kafkaPort = ports.get(1);
         this.adminPort = ports.get(2);
         this.amqpPort = ports.get(3);
         this.managementPort = ports.get(4);
         this.prometheusPort = ports.get(5);
+        this.rocketMqPort = ports.get(6);
+        this.grpcPort = ports.get(7);
         writeConfig();
     }
 
@@ -111,6 +115,8 @@ public final class BrokerProcess implements AutoCloseable {
                         + listener("amqp", amqpPort)
                         + listener("amqp-management", managementPort)
                         + listener("amqp-prometheus", prometheusPort)
+                        + listener("rocketmq", rocketMqPort)
+                        + listener("rocketmq-grpc", grpcPort)
                         + moreConfig);
     }
 

@@ -54,7 +54,7 @@ class StartAndStopTest {
             broker.start();
             awaitLog(broker, "Mortise is ready after ");
             assertThat(broker.log().lines().filter(line -> line.contains("Listener '")))
-                    .hasSize(6)
+                    .hasSize(8)
                     .anyMatch(line -> ready(line, "amqp", broker.amqpPort()))
                     .anyMatch(line -> ready(line, "mqtt", broker.mqttPort()))
                     .anyMatch(line -> ready(line, "kafka", broker.kafkaPort()))

@@ -36,6 +36,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -87,19 +89,47 @@ class EveryTopicConfigTest {
     private Admin admin;
     private KafkaProducer<String, String> producer;
     private ConfigWalk walk;
+    private ScheduledExecutorService traffic;
 
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
         broker =
                 new KafkaBroker(
-                        data, "logs: {retentionCheckSeconds: 1, compactionCheckSeconds: 1}");
+                        data,
+                        "logs: {retentionCheckSeconds: 1, compactionCheckSeconds: 1, ringBytes:"
+                                + " 1MB}");
         admin = broker.admin();
         producer = broker.producer("enable.idempotence", false, "linger.ms", 0);
         walk = new ConfigWalk(admin, ConfigResource.Type.TOPIC);
+        pushOutOfTheRing();
+    }
+
+    /** While a batch is in the ring, readers get it as it was before a compaction. */
+    private void pushOutOfTheRing() throws Exception {
+        create(
+                "traffic",
+                Map.of(
+                        "storage.engine",
+                        "memory",
+                        "durability",
+                        "MEMORY",
+                        "retention.records",
+                        "1"));
+        var record = new ProducerRecord<String, String>("traffic", "x".repeat(400_000));
+        traffic = Executors.newSingleThreadScheduledExecutor();
+        var _ =
+                traffic.scheduleWithFixedDelay(
+                        () -> {
+                            var _ = producer.send(record);
+                        },
+                        0,
+                        200,
+                        TimeUnit.MILLISECONDS);
     }
 
     @AfterAll
     void stop() {
+        traffic.close();
         producer.close();
         admin.close();
         broker.close();

@@ -153,6 +153,10 @@ final class Consumers {
 
     void closed(AttachedConsumer consumer) {
         all.remove(consumer);
+        if (consumer.listed) { // or it would keep its plugin's classes until the next message
+            free.get(consumer.spec().priority()).remove(consumer);
+            consumer.listed = false;
+        }
         cancelled(consumer);
     }
 

@@ -4,6 +4,7 @@ package io.mortise.protocol.rocketmq.grpc;
 
 import io.mortise.protocol.rocketmq.core.Caller;
 import io.mortise.protocol.rocketmq.core.Sender;
+import io.mortise.protocol.rocketmq.core.Sent;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.grpc.transport.Call;
 import io.mortise.protocol.rocketmq.grpc.transport.CallListener;
@@ -13,6 +14,7 @@ import io.mortise.protocol.rocketmq.grpc.wire.Code;
 import io.mortise.protocol.rocketmq.grpc.wire.Responses;
 import io.mortise.protocol.rocketmq.grpc.wire.Settings;
 import io.mortise.protocol.rocketmq.grpc.wire.Status;
+import io.mortise.protocol.rocketmq.mapping.RocketMessage;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.protocol.ConnectedClient;
 import io.mortise.spi.protocol.Connection;
@@ -39,6 +41,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * One connection: finds the session of each call, and hands the call to its method. A connection
@@ -48,6 +51,12 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
     private static final Logger LOG = LoggerFactory.getLogger(GrpcClient.class);
     private static final AsciiString CLIENT_ID = AsciiString.cached("x-mq-client-id");
     private static final int MOST_SESSIONS = 1024;
+
+    /** Of one stream, while it is not known who sends them. */
+    private static final int MOST_UNJUDGED = 4;
+
+    /** Of sends that are not durable yet; those of cancelled calls count, too. */
+    private static final long MOST_SENDING_BYTES = 64 * 1024 * 1024;
 
     /** Of a request besides the bodies of its messages. */
     private static final int ENVELOPE_BYTES = 1024 * 1024;
@@ -65,14 +74,14 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
     private final Map<SessionKey, ClientSession> sessions = new HashMap<>();
     private final ScheduledFuture<?> sweeps;
     private @Nullable GrpcConnection grpc;
+    private long sendingBytes;
 
     GrpcClient(Services services, Methods methods, Connection connection) {
         this.services = services;
         this.methods = methods;
         this.connection = connection;
         this.login = new Login(services.broker().security(), connection);
-        // Sends that wait are calls, whose number and bytes the transport bounds.
-        this.sender = new Sender(services, loop(), () -> {});
+        this.sender = new Sender(services, loop(), () -> {}); // send() bounds what waits
         this.sweeps =
                 loop().scheduleWithFixedDelay(
                                 this::endSilent,
@@ -85,8 +94,39 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         return connection.channel().eventLoop();
     }
 
-    Sender sender() {
-        return sender;
+    /** As {@link Sender#send}; refuses while too many bytes wait for the disk. */
+    void send(
+            Request request,
+            String topic,
+            int queueId,
+            List<RocketMessage> messages,
+            Function<Sent, byte[]> response) {
+        StatusException.require(
+                sendingBytes < MOST_SENDING_BYTES,
+                Code.TOO_MANY_REQUESTS,
+                "earlier sends of this connection are not stored yet");
+        long bytes =
+                request.bytes().length
+                        + messages.stream().mapToLong(each -> each.body().length).sum();
+        sendingBytes += bytes;
+        sender.send(
+                request.caller(),
+                topic,
+                queueId,
+                messages,
+                new Sender.Outcome() {
+                    @Override
+                    public void sent(Sent sent) {
+                        sendingBytes -= bytes;
+                        request.answer(response.apply(sent));
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal) {
+                        sendingBytes -= bytes;
+                        request.answer(StatusException.statusOf(refusal));
+                    }
+                });
     }
 
     InetSocketAddress remote() {
@@ -133,14 +173,25 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         }
         boolean stream = call.path().equals(Methods.TELEMETRY);
         return new CallListener() {
-            private int messages;
+            private boolean requested;
+            private int unjudged;
 
             @Override
             public void message(byte[] bytes) {
-                if (messages++ == 0 || stream) {
+                if (requested && !stream) {
+                    call.finish(GrpcStatus.INVALID_ARGUMENT, "this method takes one request");
+                } else if (++unjudged > MOST_UNJUDGED) {
+                    call.finish(
+                            GrpcStatus.RESOURCE_EXHAUSTED,
+                            "too many commands before the first is answered");
+                } else {
+                    requested = true;
                     login.admit(
                             call,
-                            (admission, refusal) -> serve(call, bytes, method, admission, refusal));
+                            (admission, refusal) -> {
+                                unjudged--;
+                                serve(call, bytes, method, admission, refusal);
+                            });
                 }
             }
 
@@ -148,7 +199,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
             public void halfClosed() {
                 if (stream) {
                     call.finish();
-                } else if (messages == 0) {
+                } else if (!requested) {
                     call.finish(GrpcStatus.INVALID_ARGUMENT, "the call has no request");
                 }
             }

@@ -14,7 +14,6 @@ import io.mortise.protocol.rocketmq.grpc.wire.Requests;
 import io.mortise.protocol.rocketmq.grpc.wire.Responses;
 import io.mortise.protocol.rocketmq.grpc.wire.Status;
 import io.mortise.protocol.rocketmq.mapping.RocketMessage;
-import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
 
@@ -54,23 +53,12 @@ record ProducerMethods(Services services) {
         List<String> ids = messages.stream().map(Message::id).toList();
         request.session()
                 .client()
-                .sender()
                 .send(
-                        request.caller(),
+                        request,
                         name,
                         queueId,
                         converted,
-                        new Sender.Outcome() {
-                            @Override
-                            public void sent(Sent sent) {
-                                request.answer(Responses.sent(entries(ids, sent, type)));
-                            }
-
-                            @Override
-                            public void refused(Refusal refusal) {
-                                request.answer(StatusException.statusOf(refusal));
-                            }
-                        });
+                        sent -> Responses.sent(entries(ids, sent, type)));
     }
 
     private List<RocketMessage> convert(Request request, List<Message> messages, MessageType type) {

@@ -106,6 +106,10 @@ public final class GrpcConnection {
     }
 
     void write(int stream, byte[] message) {
+        if (unsentBytes > 4 * MOST_WAITING_BYTES) { // answers to polls from before it fell behind
+            channel.eventLoop().execute(ctx::close);
+            return;
+        }
         int length = message.length;
         ByteBuf framed = ctx.alloc().ioBuffer(Call.PREFIX_BYTES + length);
         framed.writeByte(0).writeInt(length).writeBytes(message);

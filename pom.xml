@@ -84,6 +84,7 @@
         <kafka.version>4.3.1</kafka.version>
         <yammer-metrics.version>2.2.0</yammer-metrics.version>
         <rocketmq.version>5.5.0</rocketmq.version>
+        <rocketmq-grpc-client.version>5.2.0</rocketmq-grpc-client.version>
         <rocketmq-old.version>4.9.8</rocketmq-old.version>
         <lz4.version>1.10.1</lz4.version>
         <zstd.version>1.5.6-10</zstd.version>

@@ -326,6 +326,16 @@
             <version>${opentelemetry.version}</version>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <!-- RocketMQ's gRPC client. Last, because it has an LZ4 and a Zstandard of its own inside. -->
+            <groupId>org.apache.rocketmq</groupId>
+            <artifactId>rocketmq-client-java</artifactId>
+            <version>${rocketmq-grpc-client.version}</version>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+            </exclusions>
+        </dependency>
     </dependencies>
 
     <build>

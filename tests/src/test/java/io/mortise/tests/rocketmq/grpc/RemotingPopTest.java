@@ -1,0 +1,256 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.rocketmq.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.spi.testing.Await;
+
+import org.apache.rocketmq.client.consumer.AckCallback;
+import org.apache.rocketmq.client.consumer.AckResult;
+import org.apache.rocketmq.client.consumer.AckStatus;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.PopCallback;
+import org.apache.rocketmq.client.consumer.PopResult;
+import org.apache.rocketmq.client.consumer.PopStatus;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.impl.MQClientAPIImpl;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageRequestMode;
+import org.apache.rocketmq.remoting.protocol.header.AckMessageRequestHeader;
+import org.apache.rocketmq.remoting.protocol.header.ChangeInvisibleTimeRequestHeader;
+import org.apache.rocketmq.remoting.protocol.header.PopMessageRequestHeader;
+import org.apache.rocketmq.remoting.protocol.heartbeat.MessageModel;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** POP and rebalancing by the broker, with RocketMQ's remoting client. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS)
+class RemotingPopTest {
+    private static final long PATIENCE_MILLIS = 30_000;
+
+    private static GrpcBroker bed;
+    private static DefaultMQProducer producer;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        bed = GrpcBroker.start(data);
+        producer = new DefaultMQProducer("senders");
+        producer.setNamesrvAddr(broker());
+        producer.setUseTLS(true);
+        producer.setSendMsgTimeout((int) PATIENCE_MILLIS);
+        producer.start();
+        bed.closing((AutoCloseable) producer::shutdown);
+    }
+
+    @AfterAll
+    static void stop() {
+        bed.close();
+        bed = null;
+        producer = null;
+    }
+
+    private static String broker() {
+        return bed.address("rocketmq");
+    }
+
+    @SuppressWarnings("deprecation") // the only way to the client's single requests
+    private static MQClientAPIImpl api() {
+        return producer.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
+    }
+
+    private static void send(String topic, String tag, int count) throws Exception {
+        for (int i = 0; i < count; i++) {
+            producer.send(new Message(topic, tag, (tag + i).getBytes(UTF_8)));
+        }
+    }
+
+    private static DefaultMQPushConsumer consume(
+            String group, String topic, Collection<MessageExt> seen) throws Exception {
+        var consumer = new DefaultMQPushConsumer(group);
+        consumer.setNamesrvAddr(broker());
+        consumer.setInstanceName(UUID.randomUUID().toString());
+        consumer.setClientRebalance(false);
+        consumer.subscribe(topic, "a");
+        consumer.registerMessageListener(
+                (MessageListenerConcurrently)
+                        (messages, _) -> {
+                            seen.addAll(messages);
+                            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+                        });
+        consumer.start();
+        bed.closing((AutoCloseable) consumer::shutdown);
+        return consumer;
+    }
+
+    @Test
+    void aPushConsumerPopsOnceItsModeIsSet() throws Exception {
+        bed.topic("popped", 4, "NORMAL");
+        bed.admin()
+                .setMessageRequestMode(
+                        broker(), "popped", "poppers", MessageRequestMode.POP, 8, PATIENCE_MILLIS);
+        send("popped", "b", 10);
+        send("popped", "a", 50);
+        var seen = new ConcurrentLinkedQueue<MessageExt>();
+
+        consume("poppers", "popped", seen);
+
+        Await.until(
+                "all is acknowledged",
+                () -> seen.size() >= 50 && bed.lag("poppers", "popped") == 0);
+        assertThat(seen)
+                .hasSize(50)
+                .allMatch(it -> it.getTags().equals("a") && it.getProperty("POP_CK") != null);
+    }
+
+    @Test
+    void theBrokerDealsOutQueuesToThoseWhoPull() throws Exception {
+        bed.topic("dealt", 5, "NORMAL");
+        var seen = new ConcurrentLinkedQueue<MessageExt>();
+        List<String> ids =
+                Stream.of(consume("dealers", "dealt", seen), consume("dealers", "dealt", seen))
+                        .map(DefaultMQPushConsumer::buildMQClientId)
+                        .sorted()
+                        .toList();
+        send("dealt", "a", 10);
+
+        Await.until(
+                "all has come",
+                () -> seen.stream().map(MessageExt::getMsgId).distinct().count() == 10);
+        assertThat(assigned(ids.getFirst(), "AVG")).containsExactlyInAnyOrder(0, 1, 2);
+        assertThat(assigned(ids.getLast(), "AVG")).containsExactlyInAnyOrder(3, 4);
+        assertThat(assigned(ids.getLast(), "AVG_BY_CIRCLE")).containsExactlyInAnyOrder(1, 3);
+        assertThatThrownBy(() -> assigned(ids.getLast(), "MACHINE_ROOM"))
+                .hasMessageContaining("clientRebalance");
+    }
+
+    private static List<Integer> assigned(String clientId, String strategy) throws Exception {
+        return api()
+                .queryAssignment(
+                        broker(),
+                        "dealt",
+                        "dealers",
+                        clientId,
+                        strategy,
+                        MessageModel.CLUSTERING,
+                        PATIENCE_MILLIS)
+                .stream()
+                .map(it -> it.getMessageQueue().getQueueId())
+                .toList();
+    }
+
+    @Test
+    void changesInvisibleTimesAndAcknowledgesSinglyOrInBatches() throws Exception {
+        bed.topic("single", 1, "NORMAL");
+        send("single", "a", 3);
+        List<MessageExt> first = new ArrayList<>();
+        while (first.size() < 3) {
+            first.addAll(pop(PATIENCE_MILLIS / 2).getMsgFoundList());
+        }
+
+        assertThat(change(first.getFirst(), 20)).isEqualTo(AckStatus.OK);
+        MessageExt again = pop(PATIENCE_MILLIS / 2).getMsgFoundList().getFirst();
+        assertThat(again.getMsgId()).isEqualTo(first.getFirst().getMsgId());
+        assertThat(again.getReconsumeTimes()).isEqualTo(1);
+        assertThat(acknowledge(first.getFirst())).isEqualTo(AckStatus.NO_EXIST);
+        assertThat(acknowledge(again)).isEqualTo(AckStatus.OK);
+        var batch = new Acknowledged();
+        api().batchAckMessageAsync(
+                        broker(),
+                        PATIENCE_MILLIS,
+                        batch,
+                        "single",
+                        "singles",
+                        first.subList(1, 3).stream().map(it -> it.getProperty("POP_CK")).toList());
+
+        assertThat(batch.status.get()).isEqualTo(AckStatus.OK);
+        Await.until("all is acknowledged", () -> bed.lag("singles", "single") == 0);
+        assertThat(pop(0).getPopStatus()).isEqualTo(PopStatus.POLLING_NOT_FOUND);
+    }
+
+    private static PopResult pop(long waitMillis) throws Exception {
+        var header = new PopMessageRequestHeader();
+        header.setConsumerGroup("singles");
+        header.setTopic("single");
+        header.setQueueId(-1);
+        header.setMaxMsgNums(32);
+        header.setInvisibleTime(600_000);
+        header.setPollTime(waitMillis);
+        var result = new CompletableFuture<PopResult>();
+        api().popMessageAsync(
+                        "mortise",
+                        broker(),
+                        header,
+                        PATIENCE_MILLIS,
+                        new PopCallback() {
+                            @Override
+                            public void onSuccess(PopResult popped) {
+                                result.complete(popped);
+                            }
+
+                            @Override
+                            public void onException(Throwable failure) {
+                                result.completeExceptionally(failure);
+                            }
+                        });
+        return result.get();
+    }
+
+    private static AckStatus acknowledge(MessageExt message) throws Exception {
+        var header = new AckMessageRequestHeader();
+        header.setConsumerGroup("singles");
+        header.setTopic("single");
+        header.setQueueId(message.getQueueId());
+        header.setOffset(message.getQueueOffset());
+        header.setExtraInfo(message.getProperty("POP_CK"));
+        var answer = new Acknowledged();
+        api().ackMessageAsync(broker(), PATIENCE_MILLIS, answer, header);
+        return answer.status.get();
+    }
+
+    private static AckStatus change(MessageExt message, long millis) throws Exception {
+        var header = new ChangeInvisibleTimeRequestHeader();
+        header.setConsumerGroup("singles");
+        header.setTopic("single");
+        header.setQueueId(message.getQueueId());
+        header.setOffset(message.getQueueOffset());
+        header.setExtraInfo(message.getProperty("POP_CK"));
+        header.setInvisibleTime(millis);
+        var answer = new Acknowledged();
+        api().changeInvisibleTimeAsync("mortise", broker(), header, PATIENCE_MILLIS, answer);
+        return answer.status.get();
+    }
+
+    private static final class Acknowledged implements AckCallback {
+        final CompletableFuture<AckStatus> status = new CompletableFuture<>();
+
+        @Override
+        public void onSuccess(AckResult result) {
+            status.complete(result.getStatus());
+        }
+
+        @Override
+        public void onException(Throwable failure) {
+            status.completeExceptionally(failure);
+        }
+    }
+}

@@ -10,12 +10,18 @@ import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -104,6 +110,37 @@ class WireTest {
         frame[1] = (byte) ApiKeys.END_TXN.id;
         client.send(frame);
         assertThat(client.ended()).isTrue();
+    }
+
+    @Test
+    void aMemberThatIsGoneIsAnErrorOfItsGroupAloneWhenOffsetsAreFetched() throws Exception {
+        var join =
+                new ConsumerGroupHeartbeatRequestData()
+                        .setGroupId("g")
+                        .setMemberId("present")
+                        .setRebalanceTimeoutMs(10_000)
+                        .setSubscribedTopicNames(List.of("t"))
+                        .setTopicPartitions(List.of());
+        var gone =
+                new OffsetFetchRequestGroup().setGroupId("g").setMemberId("gone").setMemberEpoch(1);
+        var other = new OffsetFetchRequestGroup().setGroupId("h");
+        var fetch =
+                new OffsetFetchRequestData()
+                        .setGroups(List.of(gone.setTopics(null), other.setTopics(null)));
+        try (WireClient wire = new WireClient(broker.port())) {
+            while (wire.call(join, (short) 1, new ConsumerGroupHeartbeatResponseData()).errorCode()
+                    != 0) {
+                TimeUnit.MILLISECONDS.sleep(20); // the coordinator starts
+            }
+            List<Errors> errors;
+            do {
+                errors =
+                        wire.call(fetch, (short) 9, new OffsetFetchResponseData()).groups().stream()
+                                .map(group -> Errors.forCode(group.errorCode()))
+                                .toList();
+            } while (errors.stream().anyMatch(it -> it.exception() instanceof RetriableException));
+            assertThat(errors).containsExactly(Errors.UNKNOWN_MEMBER_ID, Errors.NONE);
+        }
     }
 
     @Test

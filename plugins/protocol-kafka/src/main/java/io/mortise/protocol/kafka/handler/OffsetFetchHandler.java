@@ -111,10 +111,8 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
             return CompletableFuture.completedFuture(
                     failed(request, asked, Errors.GROUP_AUTHORIZATION_FAILED));
         }
-        boolean stable = request.message().requireStable();
         if (asked.topics() == null) {
-            return groups.fetchOffsets(client(request), asked, stable)
-                    .thenApply(found -> visible(request, found));
+            return offsets(request, groups, asked).thenApply(found -> visible(request, found));
         }
         List<OffsetFetchResponseTopics> refused = new ArrayList<>();
         List<OffsetFetchRequestTopics> known = known(request, asked.topics(), refused);
@@ -123,8 +121,23 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
                 known.isEmpty()
                         ? CompletableFuture.completedFuture(
                                 new OffsetFetchResponseGroup().setGroupId(asked.groupId()))
-                        : groups.fetchOffsets(client(request), rest, stable);
+                        : offsets(request, groups, rest);
         return answer.thenApply(found -> merge(request, found, refused));
+    }
+
+    /** The coordinator throws at a member that is gone or behind: an error of its group alone. */
+    private CompletableFuture<OffsetFetchResponseGroup> offsets(
+            Request<OffsetFetchRequestData> request, Groups groups, OffsetFetchRequestGroup asked) {
+        return groups.fetchOffsets(client(request), asked, request.message().requireStable())
+                .exceptionallyCompose(
+                        thrown -> {
+                            Errors error = Errors.forException(thrown);
+                            return error == Errors.UNKNOWN_MEMBER_ID
+                                            || error == Errors.STALE_MEMBER_EPOCH
+                                    ? CompletableFuture.completedFuture(
+                                            failed(request, asked, error))
+                                    : CompletableFuture.failedFuture(thrown);
+                        });
     }
 
     private List<OffsetFetchRequestTopics> known(

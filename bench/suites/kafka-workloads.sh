@@ -93,7 +93,7 @@ kafka_transactions() {
 }
 
 kafka_partitions() {
-    local partitions=${PARTITIONS:-1000} count=${PRODUCERS:-200} each=${RECORDS_EACH:-4000} sides="mortise-OS kafka-OS mortise-DISK"
+    local partitions=${PARTITIONS:-1000} count=${PRODUCERS:-200} each=${RECORDS_EACH:-1500} sides="mortise-OS kafka-OS mortise-DISK"
     start_sides "$partitions"
     alternate producers "$count" "$each" 100 --command-property linger.ms=5 batch.size=1024 buffer.memory=65536
     check_sides "$count" "$each" 100

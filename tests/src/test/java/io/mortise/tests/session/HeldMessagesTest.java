@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -185,6 +186,27 @@ final class HeldMessagesTest {
         run(10);
         assertThat(await(held.undecided(OWNER))).isEmpty();
         assertThat(await(held.release(OWNER, id, 0))).isFalse();
+    }
+
+    @Test
+    void theLogLetsGoOfWhatHasLeftAndKeepsWhatWaits() {
+        List<HeldMessage> many = Collections.nCopies(6_000, message(0, 0));
+        await(held.hold(OWNER, topic(), 1, many, null));
+        run(200);
+        long waits = hold(1, HeldMessage.UNDECIDED);
+        await(held.hold(OWNER, topic(), 1, many, null));
+        run(200);
+        crash();
+
+        Topic log =
+                Objects.requireNonNull(storage.topics().find(TenantId.DEFAULT, "__mortise_held"));
+        assertThat(await(held.undecided(OWNER))).containsExactly(waits);
+        assertThat(Objects.requireNonNull(log.partition(0)).logStartOffset())
+                .isBetween(6_000L, waits);
+        assertThat(await(held.release(OWNER, waits, 0))).isTrue();
+        run(200);
+        assertThat(numbers()).containsExactly(1L);
+        assertThat(read(1)).hasSize(12_000);
     }
 
     /** Three senders repeat each message until it is acknowledged, and cancel some. */

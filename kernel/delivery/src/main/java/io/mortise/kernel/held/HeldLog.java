@@ -27,6 +27,9 @@ final class HeldLog {
     /** Whoever reads one message reads its whole batch. */
     private static final int FULL_BYTES = 32 * 1024;
 
+    /** So many records are worth a move of the log's start. */
+    private static final int TRIMMED_AT_ONCE = 10_000;
+
     private final Partition partition;
     private final int epoch;
     private final Executor lane;
@@ -40,6 +43,7 @@ final class HeldLog {
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private @Nullable Refusal failure;
     private long nextOffset;
+    private long startOffset;
     private boolean full;
 
     private record Batch(ByteBuf bytes, CompletableFuture<Void> durable) {}
@@ -53,6 +57,7 @@ final class HeldLog {
         this.lane = lane;
         this.onFailure = onFailure;
         this.nextOffset = partition.logEndOffset();
+        this.startOffset = partition.logStartOffset();
     }
 
     /** The offset of the next record. */
@@ -87,6 +92,17 @@ final class HeldLog {
             flush();
         }
         return last;
+    }
+
+    /**
+     * Lets go of what lies below an offset once all that was added is durable. That spares
+     * compaction its work where messages leave soon; if it fails, compaction does it.
+     */
+    void keepFrom(long offset) {
+        if (offset - startOffset >= TRIMMED_AT_ONCE) {
+            startOffset = offset;
+            last.thenRun(() -> partition.advanceStart(offset, lane, _ -> {}));
+        }
     }
 
     private void flush() {

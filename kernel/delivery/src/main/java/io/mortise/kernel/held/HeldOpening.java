@@ -66,7 +66,8 @@ final class HeldOpening {
                         partition,
                         services.scheduler(),
                         0,
-                        (key, value, _, _) -> replay(Objects.requireNonNull(key), value),
+                        (key, value, _, offset) ->
+                                replay(Objects.requireNonNull(key), value, offset),
                         (from, to) ->
                                 LOG.error(
                                         "{}: offsets {} to {} are damaged; messages that were held"
@@ -86,9 +87,9 @@ final class HeldOpening {
         return opened;
     }
 
-    private void replay(String key, @Nullable ByteBuf value) {
+    private void replay(String key, @Nullable ByteBuf value, long offset) {
         try {
-            state.replay(key, value);
+            state.replay(key, value, offset);
         } catch (IllegalArgumentException e) {
             unreadable = new Refusal(Reason.UNSUPPORTED, TOPIC + ": " + e.getMessage());
         }

@@ -37,8 +37,12 @@ final class HeldRecords {
     /** The batch that is being appended to a partition, as its producer state will know it. */
     record Append(PartitionKey partition, long producerId, int sequence, List<Long> ids) {}
 
-    /** The last numbers of a source, the latest last. */
-    record Source(long usedMillis, List<Long> numbers) {}
+    /**
+     * The last numbers of a source, the latest last.
+     *
+     * @param offset of its record
+     */
+    record Source(long offset, long usedMillis, List<Long> numbers) {}
 
     static String key(char kind, long id) {
         return kind + Long.toString(id);
@@ -111,8 +115,8 @@ final class HeldRecords {
         return out;
     }
 
-    static Source source(ByteBuf in) {
-        return new Source(version(in).readLong(), numbers(in));
+    static Source source(ByteBuf in, long offset) {
+        return new Source(offset, version(in).readLong(), numbers(in));
     }
 
     static int length(byte @Nullable [] bytes) {

@@ -17,7 +17,8 @@ import java.util.function.Function;
 
 /** What the log of held messages adds up to, without their bytes. Used by one thread at a time. */
 final class HeldState {
-    final Map<Long, Entry> entries = new HashMap<>();
+    /** In the order of their ids. */
+    final LinkedHashMap<Long, Entry> entries = new LinkedHashMap<>();
 
     /** By key, the one that was used last at the end. */
     final LinkedHashMap<String, Source> sources = new LinkedHashMap<>();
@@ -43,11 +44,23 @@ final class HeldState {
     }
 
     /**
+     * The first offset of the log that is needed: decisions and appends lie behind their messages.
+     *
+     * @param end of the log
+     */
+    long firstNeeded(long end) {
+        long first = entries.isEmpty() ? end : entries.firstEntry().getKey();
+        return sources.isEmpty()
+                ? first
+                : Math.min(first, sources.firstEntry().getValue().offset());
+    }
+
+    /**
      * Applies a record of the log.
      *
      * @throws IllegalArgumentException a later release wrote it
      */
-    void replay(String key, @Nullable ByteBuf value) {
+    void replay(String key, @Nullable ByteBuf value, long offset) {
         switch (key.charAt(0)) {
             case HeldRecords.MESSAGE -> {
                 if (value == null) {
@@ -70,7 +83,7 @@ final class HeldState {
             case HeldRecords.SOURCE -> {
                 sources.remove(key);
                 if (value != null) {
-                    sources.put(key, HeldRecords.source(value));
+                    sources.put(key, HeldRecords.source(value, offset));
                 }
             }
             default ->

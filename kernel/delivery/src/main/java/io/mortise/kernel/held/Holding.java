@@ -146,7 +146,7 @@ final class Holding {
         if (numbers.size() > REMEMBERED_NUMBERS) {
             numbers.removeFirst();
         }
-        var source = new Source(now, numbers);
+        var source = new Source(log.nextOffset(), now, numbers);
         state.sources.put(key, source);
         log.add(now, key, HeldRecords.encode(source));
         while (state.sources.firstEntry().getValue().usedMillis() < now - REMEMBERED_MILLIS) {
@@ -251,6 +251,7 @@ final class Holding {
         entries.forEach(this::drop);
         log.add(nowMillis(), HeldRecords.appendKey(to), null);
         log.commit();
+        log.keepFrom(state.firstNeeded(log.nextOffset()));
     }
 
     /** Of messages that are durable; those that are damaged are left out. */

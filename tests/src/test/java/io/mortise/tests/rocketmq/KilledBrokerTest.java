@@ -17,7 +17,12 @@ import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.exception.RemotingException;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +30,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,9 +39,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** kill -9 under sends and transactions. */
+/** kill -9 under sends, transactions and POP. */
 class KilledBrokerTest {
     private static final int KILLS = Boolean.getBoolean("mortise.deep") ? 10 : 1;
+    private static final String POP =
+            "consumerGroup=g topic=t initMode=0 maxMsgNums=32 invisibleTime=600000 pollTime=";
 
     @TempDir Path home;
 
@@ -83,10 +91,7 @@ class KilledBrokerTest {
     @Test
     @SuppressWarnings("deprecation") // the only way to a heartbeat now, and not in 30 seconds
     void nothingAcknowledgedIsLostAndNoHalfMessageAppears() throws Exception {
-        int port;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = freePort();
         for (int life = 0; life < KILLS; life++) {
             sendUntilKilled(port, life + 1);
         }
@@ -111,6 +116,56 @@ class KilledBrokerTest {
                 assertThat(seen.add(body)).as("once: " + body).isTrue();
                 missing.remove(body);
             }
+        }
+    }
+
+    @Test
+    void ofPoppedMessagesOnlyTheUnacknowledgedComeAgain() throws Exception {
+        int port = freePort();
+        try (JavaProcess _ = start(port);
+                var clients = new RocketClients("127.0.0.1:" + port);
+                var wire = new WireClient(port)) {
+            TransactionMQProducer producer = producer(clients);
+            for (String body : List.of("done 1", "open 1", "done 2", "open 2", "open 3")) {
+                producer.send(message("t", body));
+            }
+            assertThat(pop(wire, 5)).hasSize(5);
+        }
+        try (JavaProcess _ = start(port);
+                var wire = new WireClient(port)) {
+            assertThat(pop(wire, 3)).containsExactlyInAnyOrder("open 1", "open 2", "open 3");
+            assertThat(wire.call(RequestCode.POP_MESSAGE, POP + 0, "").getCode())
+                    .isEqualTo(ResponseCode.POLLING_TIMEOUT);
+        }
+    }
+
+    /** Takes at least so many, and acknowledges those that say "done". */
+    private static List<String> pop(WireClient wire, int count) throws Exception {
+        List<String> bodies = new ArrayList<>();
+        while (bodies.size() < count) {
+            RemotingCommand popped = wire.call(RequestCode.POP_MESSAGE, POP + 30_000, "");
+            assertThat(popped.getCode()).as(popped.getRemark()).isZero();
+            for (MessageExt each : MessageDecoder.decodes(ByteBuffer.wrap(popped.getBody()))) {
+                bodies.add(text(each));
+                if (text(each).startsWith("done")) {
+                    RemotingCommand ack =
+                            WireClient.request(
+                                    RequestCode.ACK_MESSAGE,
+                                    "consumerGroup=g topic=t queueId=%d offset=%d"
+                                            .formatted(each.getQueueId(), each.getQueueOffset()),
+                                    "");
+                    ack.addExtField(
+                            "extraInfo", "0 " + popped.getExtFields().get("popTime") + " 600000 0");
+                    assertThat(wire.call(ack).getCode()).isZero();
+                }
+            }
+        }
+        return bodies;
+    }
+
+    private static int freePort() throws IOException {
+        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return free.getLocalPort();
         }
     }
 

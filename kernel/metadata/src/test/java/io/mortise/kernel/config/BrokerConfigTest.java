@@ -267,6 +267,8 @@ final class BrokerConfigTest {
                         "amqp",
                         "amqp-management",
                         "amqp-prometheus",
+                        "rocketmq",
+                        "rocketmq-grpc",
                         "kafka-connect",
                         "admin");
         assertThat(config.listener("mqtt").bind()).isEqualTo(ListenerConfig.LOOPBACK);

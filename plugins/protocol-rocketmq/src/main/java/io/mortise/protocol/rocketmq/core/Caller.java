@@ -29,13 +29,11 @@ public record Caller(Security security, Principal principal, String host) {
         return security.allowed(principal, host, operation, type, name);
     }
 
-    /** Whether it may know of a topic or group: describing follows from using. */
+    /**
+     * Whether it may know of a topic or group: that follows from using it, unless a rule denies it.
+     */
     public boolean sees(ResourceType type, String name) {
-        return may(Operation.READ, type, name)
-                || may(Operation.WRITE, type, name)
-                || may(Operation.DESCRIBE, type, name)
-                || may(Operation.ALTER, type, name)
-                || may(Operation.DELETE, type, name);
+        return may(Operation.DESCRIBE, type, name);
     }
 
     public boolean mayOnCluster(Operation operation) {
@@ -46,7 +44,7 @@ public record Caller(Security security, Principal principal, String host) {
      * @throws RefusedException NOT_AUTHORIZED, which the operator's log is told of
      */
     public void require(Operation operation, ResourceType type, String name) {
-        if (!(operation == Operation.DESCRIBE ? sees(type, name) : may(operation, type, name))) {
+        if (!may(operation, type, name)) {
             security.refused(principal, host, operation, type, name);
             throw new RefusedException(
                     Reason.NOT_AUTHORIZED,

@@ -100,9 +100,7 @@ class InstallsTest {
             }
             serve(bed, ROUNDS);
 
-            // A static buffer that an earlier test of this JVM has made goes on keeping records.
-            assertThat(bed.broker.plugins().doctor())
-                    .allMatch(it -> it.toString().contains("DefaultResourceLeak (head)"));
+            assertThat(bed.broker.plugins().doctor()).isEmpty();
             assertThat(channel.waitForConfirms()).isTrue();
             assertThat(channel.messageCount(queue)).isEqualTo(ROUNDS);
             assertThat(KafkaRead.all(bed.address("kafka"), "beside")).hasSize(ROUNDS);

@@ -46,6 +46,9 @@ export async function clientsOfEveryProtocol() {
   await see("shipments");
   await open("clients?protocol=kafka");
   await see("order-service");
+  await press("RocketMQ");
+  await gone(row("order-service"));
+  await press("Kafka");
   await search("clients", "Search clients", "DASHBOARD");
   await follow("dashboard");
   await see("factory/#");

@@ -48,7 +48,7 @@ export function Clients() {
         filters={
           <Choice
             label="Protocol"
-            options={["All", "MQTT", "Kafka", "AMQP"]}
+            options={["All", "MQTT", "Kafka", "AMQP", "RocketMQ"]}
             value={protocolName(protocol) || "All"}
             onChange={(it) => setQuery({ protocol: it === "All" ? "" : it.toLowerCase() })}
           />

@@ -5,16 +5,18 @@ import { useState } from "preact/hooks";
 import { change, path, request } from "../api/client";
 import { useResource } from "../api/hooks";
 import { actsAs } from "../api/session";
-import { go, href } from "../route";
+import { go, href, route } from "../route";
+import { useStore } from "../store";
 import { count } from "../text/format";
 import { confirm, FormDialog, openDialog } from "../ui/dialogs";
 import { Input, Select, useForm } from "../ui/fields";
-import { Await, Card, Empty, Note, Page, State, Tile } from "../ui/layout";
+import { Await, Card, Empty, Note, Page, Protocol, State, Tile } from "../ui/layout";
 import { LocalList, RemoteList } from "../ui/tables";
 import { Text } from "../ui/Text";
 
 interface Row {
   name: string;
+  protocol: string;
   state: string;
   members: number;
   lag: number;
@@ -39,26 +41,27 @@ function byPartition(a: Pick<Move, "topic" | "partition">, b: typeof a): number 
 
 export function Groups() {
   return (
-    <Page title="Consumer groups" about="Kafka consumers that share topics, and how far behind they are.">
+    <Page title="Consumer groups" about="Kafka and RocketMQ consumers that share topics, and how far behind they are.">
       <RemoteList<Row>
         name="groups"
         label="Groups"
-        rowKey={(it) => it.name}
+        rowKey={(it) => `${it.protocol} ${it.name}`}
         empty={
           <Empty title="No consumer groups">
-            <p>A group appears when a Kafka consumer with a group.id subscribes to a topic.</p>
+            <p>A group appears when a Kafka consumer with a group.id, or a RocketMQ consumer, subscribes to a topic.</p>
           </Empty>
         }
         columns={[
           [
             "Group",
             (it) => (
-              <a href={href("groups", it.name)}>
+              <a href={`${href("groups", it.name)}?protocol=${encodeURIComponent(it.protocol)}`}>
                 <Text value={it.name} most={200} />
               </a>
             ),
             "name",
           ],
+          ["Protocol", (it) => <Protocol id={it.protocol} />, "minor"],
           ["State", (it) => <State state={it.state} />],
           ["Members", (it) => count(it.members), "number minor"],
           ["Lag", (it) => count(it.lag), "number"],
@@ -69,7 +72,8 @@ export function Groups() {
 }
 
 export function Group({ name }: { name: string }) {
-  const loaded = useResource<Details>(path`/groups/${name}`);
+  const protocol = useStore(route).query.get("protocol");
+  const loaded = useResource<Details>(path`/groups/${name}`, { protocol });
   const remove = () =>
     confirm(
       "Delete group",
@@ -81,7 +85,7 @@ export function Group({ name }: { name: string }) {
         loses its committed offsets. Messages are not deleted.
       </>,
       async () => {
-        await change("DELETE", path`/groups/${name}`);
+        await change("DELETE", path`/groups/${name}`, undefined, { protocol: loaded.data!.protocol });
         go("groups");
         return `Deleted group ${name}`;
       },
@@ -102,6 +106,7 @@ export function Group({ name }: { name: string }) {
         {(group) => (
           <>
             <div class="tiles">
+              <Tile label="Protocol" value={<Protocol id={group.protocol} />} />
               <Tile label="State" value={<State state={group.state} />} />
               <Tile label="Members" value={count(group.members.length)} />
               <Tile label="Lag" value={count(group.lag)} />
@@ -152,6 +157,7 @@ function Reset({ group }: { group: Details }) {
   const moves = preview?.of === form ? preview.positions : undefined;
   const submit = async () => {
     const resource = path`/groups/${group.name}/reset`;
+    const query = { protocol: group.protocol };
     const body = {
       to: form.to,
       timestamp: form.to === "time" ? new Date(form.time).getTime() : undefined,
@@ -162,9 +168,9 @@ function Reset({ group }: { group: Details }) {
     if (!moves)
       return setPreview({
         of: form,
-        ...(await request<{ positions: Move[] }>("POST", resource, { ...body, preview: true })),
+        ...(await request<{ positions: Move[] }>("POST", resource, { ...body, preview: true }, query)),
       });
-    await change("POST", resource, { ...body, preview: false });
+    await change("POST", resource, { ...body, preview: false }, query);
     return `Reset the offsets of ${group.name}`;
   };
   return (

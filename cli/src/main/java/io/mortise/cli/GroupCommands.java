@@ -16,7 +16,7 @@ import java.time.Instant;
 /** {@code group ...}. */
 @Command(
         name = "group",
-        description = "Consumer groups, as Kafka's clients form them.",
+        description = "Consumer groups, as Kafka's and RocketMQ's clients form them.",
         mixinStandardHelpOptions = true,
         subcommands = {
             GroupCommands.List.class,
@@ -30,7 +30,7 @@ final class GroupCommands {
     @Command(name = "list", description = "Lists groups and how far behind they are.")
     static final class List extends ListCommand {
         List() {
-            super("groups", "NAME", "STATE", "MEMBERS", "LAG");
+            super("groups", "NAME", "STATE", "MEMBERS", "LAG", "PROTOCOL");
         }
 
         @Override
@@ -39,19 +39,38 @@ final class GroupCommands {
                 text(group, "name"),
                 text(group, "state"),
                 text(group, "members"),
-                text(group, "lag")
+                text(group, "lag"),
+                orDash(group, "protocol")
             };
         }
     }
 
-    @Command(name = "describe", description = "Shows a group's members and positions.")
-    static final class Describe extends BrokerCommand {
+    /** A command that names a group. */
+    @Command
+    abstract static class OfOneGroup extends BrokerCommand {
         @Parameters(paramLabel = "NAME")
-        private String name = "";
+        String name = "";
 
+        @Option(
+                names = "--protocol",
+                paramLabel = "PROTOCOL",
+                description =
+                        "kafka or rocketmq, where both have a group of that name (default: kafka).")
+        private String protocol = "";
+
+        final String path(String below) {
+            return "/groups/"
+                    + encoded(name)
+                    + below
+                    + (protocol.isEmpty() ? "" : "?protocol=" + encoded(protocol));
+        }
+    }
+
+    @Command(name = "describe", description = "Shows a group's members and positions.")
+    static final class Describe extends OfOneGroup {
         @Override
         void run(ControlClient broker) {
-            JsonNode group = broker.get("/groups/" + encoded(name));
+            JsonNode group = broker.get(path(""));
             out().println("name   " + text(group, "name"));
             out().println("state  " + text(group, "state"));
             out().println("lag    " + text(group, "lag"));
@@ -83,10 +102,7 @@ final class GroupCommands {
                 "  mortise group reset billing --to earliest --dry-run",
                 "  mortise group reset billing --to 2h --topic orders"
             })
-    static final class Reset extends BrokerCommand {
-        @Parameters(paramLabel = "NAME")
-        private String name = "";
-
+    static final class Reset extends OfOneGroup {
         @Option(
                 names = "--to",
                 required = true,
@@ -116,9 +132,7 @@ final class GroupCommands {
             ObjectNode body =
                     target().put("topic", topic).put("partition", partition).put("preview", dryRun);
             var moves = new Table("TOPIC", "PARTITION", "FROM", "TO", "LAG");
-            for (JsonNode each :
-                    broker.send("POST", "/groups/" + encoded(name) + "/reset", body)
-                            .path("positions")) {
+            for (JsonNode each : broker.send("POST", path("/reset"), body).path("positions")) {
                 moves.row(
                         text(each, "topic"),
                         text(each, "partition"),
@@ -156,13 +170,10 @@ final class GroupCommands {
     @Command(
             name = "delete",
             description = "Deletes a group that has no members, with its positions.")
-    static final class Delete extends BrokerCommand {
-        @Parameters(paramLabel = "NAME")
-        private String name = "";
-
+    static final class Delete extends OfOneGroup {
         @Override
         void run(ControlClient broker) {
-            broker.delete("/groups/" + encoded(name));
+            broker.delete(path(""));
             out().println("group '" + Printable.line(name) + "' is deleted");
         }
     }

@@ -81,6 +81,9 @@ class GroupsTest {
             assertThat(poll(consumer, 2)).containsExactly("b", "c");
         }
         api.await(path, it -> it.path("members").isEmpty());
+        assertThat(api.command(0, "group", "list")).containsPattern(name + " .* kafka\n");
+        api.command(1, "group", "delete", name, "--protocol", "rocketmq");
+        api.command(0, "group", "describe", name, "--protocol", "kafka");
         api.command(0, "group", "delete", name);
         api.refused(404, "GET", path, "");
     }

@@ -145,7 +145,7 @@ class OpenApiTest {
         try (var consumer = api.kafka("readers", "classic")) {
             consumer.commitSync(Map.of(new TopicPartition("a", 0), new OffsetAndMetadata(0)));
         }
-        getAll("/groups", "/groups/readers");
+        getAll("/groups", "/groups/readers", "/groups/readers?protocol=kafka");
         api.post("/groups/readers/reset", "{'to': 'latest'}");
         api.call(200, "DELETE", "/groups/readers", "");
     }

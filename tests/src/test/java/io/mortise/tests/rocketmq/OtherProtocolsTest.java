@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
@@ -20,10 +22,13 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
 
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -46,6 +51,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -206,6 +213,66 @@ class OtherProtocolsTest {
                     .contains("collides with 'bills'");
             assertThat(wire.call(310, "a=p b=com_example_bills e=0", "x").getRemark())
                     .contains("com.example.bills");
+        }
+    }
+
+    @Test
+    void groupsOfOneNameAreToldApart() throws Exception {
+        clients.producer().send(message("twins", "x"));
+        try (var admin = Admin.create(kafka());
+                var wire = new WireClient(broker.port("rocketmq"))) {
+            admin.alterConsumerGroupOffsets(
+                            "twins",
+                            Map.of(new TopicPartition("twins", 1), new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+            wire.call(15, "consumerGroup=twins topic=twins queueId=2 commitOffset=0", "");
+        }
+        Await.until(
+                "both groups",
+                () -> groups("GET", "", "search", "twins").path("groups").size() == 2);
+
+        JsonNode first = groups("GET", "", "search", "twins", "limit", "1");
+        JsonNode second =
+                groups("GET", "", "search", "twins", "after", first.path("next").asText());
+        assertThat(first.findValuesAsText("protocol")).containsExactly("kafka");
+        assertThat(second.findValuesAsText("protocol")).containsExactly("rocketmq");
+        assertThat(groups("GET", "/twins").findValuesAsText("partition")).containsExactly("1");
+        assertThat(groups("GET", "/twins", "protocol", "RocketMQ").findValuesAsText("partition"))
+                .containsExactly("2");
+
+        groups("DELETE", "/twins", "protocol", "rocketmq");
+        assertThat(groups("DELETE", "/twins", "protocol", "rocketmq").path("message").asText())
+                .isEqualTo("there is no group 'twins' of the protocol 'rocketmq'");
+        assertThat(groups("GET", "", "search", "twins").findValuesAsText("protocol"))
+                .containsExactly("kafka");
+    }
+
+    /**
+     * @param query name, value, name, value
+     */
+    private static JsonNode groups(String method, String below, String... query) {
+        Map<String, String> parameters = new HashMap<>();
+        for (int i = 0; i < query.length; i += 2) {
+            parameters.put(query[i], query[i + 1]);
+        }
+        var request =
+                new Administration.Request(
+                        method,
+                        "/api/v1/groups" + below,
+                        parameters,
+                        "application/json",
+                        new byte[0]);
+        try {
+            return new ObjectMapper()
+                    .readTree(
+                            broker.administration()
+                                    .handle(request)
+                                    .toCompletableFuture()
+                                    .join()
+                                    .body());
+        } catch (IOException noJson) {
+            throw new UncheckedIOException(noJson);
         }
     }
 

@@ -207,7 +207,7 @@ class OperatorCommandsTest {
             device.disconnect();
             assertThat(mortise("publish", "lists/a", "1")).isZero();
             assertThat(mortise("group", "list")).isZero();
-            assertThat(out.toString()).containsPattern("readers +Stable +1 +1\n");
+            assertThat(out.toString()).containsPattern("readers +Stable +1 +1 +kafka\n");
             assertThat(mortise("group", "describe", "readers")).isZero();
             assertThat(out.toString())
                     .containsPattern("reader +127.0.0.1\n")

@@ -45,7 +45,11 @@ public final class GroupMetrics implements AutoCloseable {
 
     private record Name(String tenant, String group) {}
 
-    private record State(Name name, long lag, long members) {}
+    private record State(Name name, long lag, long members) {
+        State plus(State other) {
+            return new State(name, lag + other.lag, members + other.members);
+        }
+    }
 
     private static final Comparator<State> FURTHEST_FIRST =
             Comparator.comparingLong(State::lag).reversed().thenComparing(it -> it.name().group());
@@ -145,8 +149,11 @@ public final class GroupMetrics implements AutoCloseable {
     }
 
     private void show(List<State> all) {
+        // Groups of two protocols that have one name share their series.
+        Map<Name, State> byName = new HashMap<>();
+        all.forEach(it -> byName.merge(it.name(), it, State::plus));
         Map<Name, State> furthest = new HashMap<>();
-        all.stream()
+        byName.values().stream()
                 .filter(it -> it.name().group().length() <= LONGEST_NAME)
                 .sorted(FURTHEST_FIRST)
                 .limit(MOST_NAMED)

@@ -18,13 +18,18 @@ import io.mortise.spi.security.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
 /**
  * {@code /groups}: groups of readers that keep their own positions, and how far behind they are.
+ * Each protocol has its own names: without {@code ?protocol=}, a name means the group of the first
+ * protocol in the alphabet that has one.
  */
 public final class GroupRoutes {
     private final RunningProtocols protocols;
@@ -57,7 +62,7 @@ public final class GroupRoutes {
                 routes::delete);
     }
 
-    private record Named(ConsumerGroups owner, String name) {
+    private record Named(String protocol, ConsumerGroups owner, String name) {
         /** Null if there is no such group. */
         @Nullable Group read(TenantId tenant) {
             try {
@@ -72,7 +77,7 @@ public final class GroupRoutes {
         }
     }
 
-    private record Found(ConsumerGroups owner, Group group) {
+    private record Found(String protocol, ConsumerGroups owner, Group group) {
         ConsumerGroupChanges changes() {
             if (owner instanceof ConsumerGroupChanges changes) {
                 return changes;
@@ -84,12 +89,16 @@ public final class GroupRoutes {
     }
 
     private Object list(AdminCall call) {
-        Page<Named> page = Page.of(call);
-        for (ConsumerGroups owner : protocols.with(ConsumerGroups.class).values()) {
+        Page<Named> page = Page.of(call.query("limit", "after", "search", "protocol"));
+        Set<String> listed = new HashSet<>();
+        for (Map.Entry<String, ConsumerGroups> each : owners(call).entrySet()) {
+            ConsumerGroups owner = each.getValue();
             for (String name : owner.groupNames(call.tenant()).toCompletableFuture().join()) {
                 if (page.matches(name)
                         && call.allows(Operation.DESCRIBE, ResourceType.GROUP, name)) {
-                    page.offer(name, new Named(owner, name));
+                    // A second group of a name comes right behind the first.
+                    String key = listed.add(name) ? name : name + '\1' + each.getKey();
+                    page.offer(key, new Named(each.getKey(), owner, name));
                 }
             }
         }
@@ -97,23 +106,37 @@ public final class GroupRoutes {
                 "groups",
                 named -> {
                     Group group = named.read(call.tenant());
-                    return group == null ? null : row(call, group, false);
+                    return group == null ? null : row(call, named.protocol(), group, false);
                 });
+    }
+
+    /** By protocol: all, or the one that the query names. */
+    private Map<String, ConsumerGroups> owners(AdminCall call) {
+        String wanted = call.anyQuery().text("protocol");
+        Map<String, ConsumerGroups> owners = new TreeMap<>(protocols.with(ConsumerGroups.class));
+        owners.keySet().removeIf(it -> !wanted.isEmpty() && !it.equalsIgnoreCase(wanted));
+        return owners;
     }
 
     private Found existing(AdminCall call) {
         String name = call.variable("name");
-        for (ConsumerGroups owner : protocols.with(ConsumerGroups.class).values()) {
-            Group group = new Named(owner, name).read(call.tenant());
+        for (Map.Entry<String, ConsumerGroups> each : owners(call).entrySet()) {
+            Group group = new Named(each.getKey(), each.getValue(), name).read(call.tenant());
             if (group != null) {
-                return new Found(owner, group);
+                return new Found(each.getKey(), each.getValue(), group);
             }
         }
-        throw new RefusedException(Reason.UNKNOWN_RESOURCE, "there is no group '" + name + "'");
+        String protocol = call.anyQuery().text("protocol");
+        throw new RefusedException(
+                Reason.UNKNOWN_RESOURCE,
+                "there is no group '"
+                        + name
+                        + (protocol.isEmpty() ? "'" : "' of the protocol '" + protocol + "'"));
     }
 
     private Object details(AdminCall call) {
-        return row(call, existing(call).group(), true);
+        Found found = existing(call);
+        return row(call, found.protocol(), found.group(), true);
     }
 
     private Object reset(AdminCall call) {
@@ -142,7 +165,7 @@ public final class GroupRoutes {
         return null;
     }
 
-    private Object row(AdminCall call, Group group, boolean whole) {
+    private Object row(AdminCall call, String protocol, Group group, boolean whole) {
         TenantId tenant = call.tenant();
         long lag = 0;
         List<Object> positions = new ArrayList<>();
@@ -163,6 +186,7 @@ public final class GroupRoutes {
         }
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("name", group.name());
+        row.put("protocol", protocol);
         row.put("state", group.state());
         row.put("members", whole ? group.members() : group.members().size());
         row.put("lag", lag);

@@ -14,7 +14,7 @@ tags:
   - {name: topics, description: Topics and their configs}
   - {name: messages, description: 'What is in a topic, whichever protocol it came by'}
   - {name: clients, description: 'Connections of every protocol, and MQTT sessions that outlive them'}
-  - {name: groups, description: Kafka's consumer groups}
+  - {name: groups, description: Kafka's and RocketMQ's consumer groups}
   - {name: queues, description: AMQP's queues and their dead letters}
   - {name: connectors, description: Connectors to other systems}
   - {name: plugins, description: Plugins come and go while the broker runs}
@@ -355,6 +355,7 @@ paths:
         - {$ref: '#/components/parameters/limit'}
         - {$ref: '#/components/parameters/after'}
         - {$ref: '#/components/parameters/search'}
+        - {$ref: '#/components/parameters/groupProtocol'}
       responses:
         '200':
           description: OK
@@ -380,7 +381,7 @@ paths:
       tags: [groups]
       summary: Show a group
       description: Needs `describe` on the group.
-      parameters: [{$ref: '#/components/parameters/tenant'}]
+      parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/groupProtocol'}]
       responses:
         '200':
           description: OK
@@ -412,7 +413,7 @@ paths:
       tags: [groups]
       summary: Delete a group
       description: Refused with 409 while it has members. Needs `delete` on the group.
-      parameters: [{$ref: '#/components/parameters/tenant'}]
+      parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/groupProtocol'}]
       responses:
         '200': {$ref: '#/components/responses/Done'}
         default: {$ref: '#/components/responses/Refused'}
@@ -424,7 +425,7 @@ paths:
       tags: [groups]
       summary: Move a group's positions
       description: Refused with 409 while it has members, unless it is a preview. A target outside the log becomes its start or end. Needs `read` on the group and the topics.
-      parameters: [{$ref: '#/components/parameters/tenant'}]
+      parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/groupProtocol'}]
       requestBody:
         required: true
         content:
@@ -1407,6 +1408,7 @@ components:
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}, description: Rows of a page}
     after: {name: after, in: query, schema: {type: string}, description: The `next` of the page before}
     search: {name: search, in: query, schema: {type: string}, description: 'A part of the name, in any case'}
+    groupProtocol: {name: protocol, in: query, schema: {type: string}, description: 'Only groups of this protocol. Without it, a name that both have means the group of kafka, not of rocketmq'}
     valueBytes: {name: valueBytes, in: query, schema: {type: integer, minimum: 0}, description: Longer values are cut to this length}
     bundleId:
       name: id
@@ -1583,10 +1585,11 @@ components:
         behind: {type: integer, format: int64, description: Records of its topics that it has yet to look at}
     Group:
       type: object
-      required: [name, state, lag]
+      required: [name, protocol, state, lag]
       properties:
         name: {type: string}
-        state: {type: string, description: 'As Kafka calls it: Stable, Empty, ...'}
+        protocol: {type: string, description: 'kafka, rocketmq'}
+        state: {type: string, description: 'As its protocol calls it: Stable, Empty, ...; Online, Offline'}
         lag: {type: integer, format: int64, description: Over the partitions where it has a position}
     Queue:
       type: object

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.rocketmq.grpc;
 
-import static io.mortise.tests.rocketmq.grpc.GrpcBroker.body;
-import static io.mortise.tests.rocketmq.grpc.GrpcBroker.clients;
-import static io.mortise.tests.rocketmq.grpc.GrpcBroker.message;
-import static io.mortise.tests.rocketmq.grpc.GrpcBroker.only;
-import static io.mortise.tests.rocketmq.grpc.GrpcBroker.receive;
+import static io.mortise.tests.rocketmq.grpc.GrpcClients.body;
+import static io.mortise.tests.rocketmq.grpc.GrpcClients.clients;
+import static io.mortise.tests.rocketmq.grpc.GrpcClients.message;
+import static io.mortise.tests.rocketmq.grpc.GrpcClients.only;
+import static io.mortise.tests.rocketmq.grpc.GrpcClients.receive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.process.KafkaRead;
 
@@ -298,6 +299,54 @@ class JavaClientTest {
     }
 
     @Test
+    void mqadminListsClientsAndAsksAConsumerForItsThreads() throws Exception {
+        bed.topic("listed", 1, "NORMAL");
+        var admin = bed.admin();
+        var builder =
+                clients().newProducerBuilder().setClientConfiguration(bed.configuration().build());
+        try (var _ = builder.setTopics("listed").build();
+                var _ =
+                        bed.simple(
+                                bed.configuration(),
+                                "listed",
+                                "listed",
+                                new FilterExpression("a || b"))) {
+            var group = admin.examineConsumerConnectionInfo("listed");
+            var consumer = group.getConnectionSet().iterator().next();
+
+            assertThat(consumer.getLanguage()).hasToString("JAVA");
+            assertThat(consumer.getClientAddr()).startsWith("127.0.0.1:");
+            assertThat(group.getSubscriptionTable().get("listed").getTagsSet())
+                    .containsOnly("a", "b");
+            assertThat(admin.examineProducerConnectionInfo("listed", "listed").getConnectionSet())
+                    .hasSize(1);
+            assertThat(admin.getAllProducerInfo(bed.brokerAddress).getData()).containsKey("listed");
+            assertThat(
+                            admin.getConsumerRunningInfo("listed", consumer.getClientId(), true)
+                                    .formatString())
+                    .contains("CONSUME_ACTIVELY", "a || b", "mqadminListsClients");
+            assertThat(deleteGroup("listed")).contains("has members");
+        }
+        assertThatThrownBy(() -> admin.examineConsumerConnectionInfo("listed"))
+                .hasMessageContaining("not online");
+        assertThat(admin.getAllProducerInfo(bed.brokerAddress).getData())
+                .doesNotContainKey("listed");
+    }
+
+    private static String deleteGroup(String name) {
+        var request =
+                new Administration.Request(
+                        "DELETE",
+                        "/api/v1/groups/" + name,
+                        Map.of(),
+                        "application/json",
+                        new byte[0]);
+        return new String(
+                bed.broker.administration().handle(request).toCompletableFuture().join().body(),
+                UTF_8);
+    }
+
+    @Test
     void theClientKnowsATopicsType() throws Exception {
         bed.topic("typed", 1, "FIFO");
 
@@ -329,7 +378,7 @@ class JavaClientTest {
                 Await.until(
                         "the consumer is back",
                         () -> receivesInto(consumer, again) && again.size() >= 2);
-                assertThat(again).extracting(GrpcBroker::body).containsOnly("open", "new");
+                assertThat(again).extracting(GrpcClients::body).containsOnly("open", "new");
             }
         }
     }

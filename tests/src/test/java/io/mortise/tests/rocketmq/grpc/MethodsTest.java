@@ -9,6 +9,7 @@ import static io.mortise.tests.rocketmq.grpc.RawClient.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -48,6 +49,7 @@ import apache.rocketmq.v2.SyncLiteSubscriptionRequest;
 import apache.rocketmq.v2.SystemProperties;
 import apache.rocketmq.v2.UpdateOffsetRequest;
 
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.process.KafkaRead;
 
 import org.apache.rocketmq.shaded.com.google.protobuf.ByteString;
@@ -58,6 +60,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.InetAddress;
 import java.net.Socket;
@@ -162,6 +166,7 @@ class MethodsTest {
         assertThat(sent("checked", it -> it.setMessageId(""))).isEqualTo(Code.ILLEGAL_MESSAGE_ID);
         assertThat(sent("checked", it -> it.setBodyEncoding(Encoding.GZIP)))
                 .isEqualTo(Code.MESSAGE_CORRUPTED);
+        assertThat(sent(message("checked", ""))).isEqualTo(Code.MESSAGE_BODY_EMPTY);
         assertThat(sent("no.dots", _ -> {})).isEqualTo(Code.ILLEGAL_TOPIC);
         assertThat(sent(message("checked", "x").putUserProperties("TRAN_MSG", "true")))
                 .isEqualTo(Code.ILLEGAL_MESSAGE_PROPERTY_KEY);
@@ -438,6 +443,46 @@ class MethodsTest {
                                 .build());
         assertThat(answer.getStatus().getCode()).isEqualTo(Code.OK);
         return answer.getOffset();
+    }
+
+    /** As the clients for Python and Go spell it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "//Rocketmq"})
+    void aSignatureWithoutAnAccessKeyIsNone(String credential) {
+        String header =
+                "MQv2-HMAC-SHA1 Credential=%s, SignedHeaders=x-mq-date-time, Signature=%s"
+                        .formatted(credential, "0".repeat(40));
+        try (var keyless =
+                new RawClient(bed.broker.port("rocketmq-grpc"), "authorization", header)) {
+            assertThat(keyless.send(message("keyless", "x")).getStatus().getCode())
+                    .isEqualTo(Code.OK);
+        }
+    }
+
+    @Test
+    void aConsumerIsListedFromItsHeartbeatUntilItsConnectionEnds() throws Exception {
+        RawClient consumer = connect();
+        consumer.stub.heartbeat(
+                HeartbeatRequest.newBuilder()
+                        .setGroup(named("beating"))
+                        .setClientType(ClientType.PUSH_CONSUMER)
+                        .build());
+        var admin = bed.admin();
+        assertThat(
+                        admin.examineConsumerConnectionInfo("beating", bed.brokerAddress)
+                                .getConnectionSet())
+                .hasSize(1);
+
+        consumer.close();
+
+        Await.until(
+                "it is gone",
+                () ->
+                        catchThrowable(
+                                        () ->
+                                                admin.examineConsumerConnectionInfo(
+                                                        "beating", bed.brokerAddress))
+                                != null);
     }
 
     @Test

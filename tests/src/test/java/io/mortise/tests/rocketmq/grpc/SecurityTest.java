@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.rocketmq.grpc;
 
-import static io.mortise.tests.rocketmq.grpc.GrpcBroker.message;
-import static io.mortise.tests.rocketmq.grpc.GrpcBroker.only;
-import static io.mortise.tests.rocketmq.grpc.GrpcBroker.receive;
+import static io.mortise.tests.rocketmq.grpc.GrpcClients.message;
+import static io.mortise.tests.rocketmq.grpc.GrpcClients.only;
+import static io.mortise.tests.rocketmq.grpc.GrpcClients.receive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -108,7 +108,8 @@ class SecurityTest {
 
         bed.producer(as("trader")).send(order);
 
-        for (var wrong : List.of(as("trader", "guess"), as("nobody"), bed.configuration())) {
+        for (var wrong :
+                List.of(as("trader", "guess"), as("nobody"), as("", ""), bed.configuration())) {
             assertThatThrownBy(() -> bed.producer(wrong).send(order))
                     .hasStackTraceContaining("40100");
         }

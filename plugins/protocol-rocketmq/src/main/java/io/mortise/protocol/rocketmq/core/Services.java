@@ -24,6 +24,7 @@ public record Services(
         GroupOffsets offsets,
         Delays delays,
         HalfMessages halfMessages,
+        GrpcMembers grpcMembers,
         Traffic traffic,
         Registration topicWatch)
         implements Registration {
@@ -53,6 +54,7 @@ public record Services(
                 offsets,
                 new Delays(context.broker(), settings, catalog),
                 halfMessages,
+                new GrpcMembers(),
                 Traffic.in(context.metrics()),
                 watch);
     }

@@ -13,6 +13,7 @@ import io.mortise.protocol.rocketmq.grpc.wire.Requests;
 import io.mortise.protocol.rocketmq.grpc.wire.Resource;
 import io.mortise.protocol.rocketmq.grpc.wire.Responses;
 import io.mortise.protocol.rocketmq.grpc.wire.Settings;
+import io.mortise.protocol.rocketmq.grpc.wire.StackTraces;
 import io.mortise.protocol.rocketmq.grpc.wire.Status;
 import io.mortise.protocol.rocketmq.mapping.Names;
 import io.mortise.protocol.rocketmq.pop.Poll;
@@ -111,6 +112,18 @@ record ClientMethods(Services services, Lookups lookups) {
         var heartbeat = Requests.Heartbeat.read(request.bytes());
         if (consumes(heartbeat.type()) && !heartbeat.group().name().isEmpty()) {
             lookups.group(request, heartbeat.group());
+            if (request.session().settings() == null) {
+                // On a new connection, some clients send their settings only minutes later.
+                request.session()
+                        .describe(
+                                new Settings(
+                                        heartbeat.type(),
+                                        List.of(),
+                                        heartbeat.group(),
+                                        List.of(),
+                                        "OTHER",
+                                        ""));
+            }
         }
         request.answer(Status.OK);
     }
@@ -120,10 +133,14 @@ record ClientMethods(Services services, Lookups lookups) {
         request.answer(Status.OK);
     }
 
-    /** Other commands of a client answer questions that this broker never asks. */
+    /** Takes a client's settings, or its answer to a command. */
     void telemetry(Request request) {
         Settings said = Settings.read(request.bytes());
         if (said == null) {
+            StackTraces traces = StackTraces.read(request.bytes());
+            if (traces != null) {
+                request.session().told(traces);
+            }
             return;
         }
         StatusException.require(

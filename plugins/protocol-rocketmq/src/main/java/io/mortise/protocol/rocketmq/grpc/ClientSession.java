@@ -5,14 +5,19 @@ package io.mortise.protocol.rocketmq.grpc;
 import io.mortise.protocol.rocketmq.codec.Properties;
 import io.mortise.protocol.rocketmq.core.Caller;
 import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.GrpcMembers;
 import io.mortise.protocol.rocketmq.core.HalfMessages;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.grpc.transport.Call;
+import io.mortise.protocol.rocketmq.grpc.wire.ClientType;
 import io.mortise.protocol.rocketmq.grpc.wire.Message;
 import io.mortise.protocol.rocketmq.grpc.wire.Resource;
 import io.mortise.protocol.rocketmq.grpc.wire.Responses;
 import io.mortise.protocol.rocketmq.grpc.wire.Settings;
+import io.mortise.protocol.rocketmq.grpc.wire.StackTraces;
 import io.mortise.protocol.rocketmq.pop.Holder;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.netty.util.concurrent.EventExecutor;
 
@@ -21,31 +26,48 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
-/** What the broker keeps of one client on one connection. Used on its loop, but as a checker. */
+/**
+ * What the broker keeps of one client on one connection. Used on its loop, but as a checker and
+ * where a method says otherwise.
+ */
 final class ClientSession implements HalfMessages.Checker {
     /** So many topics of one producer get check-backs. */
     private static final int MOST_TOPICS = 4096;
 
+    /** How long a client has for the answer to a command. */
+    private static final long ANSWER_SECONDS = 10;
+
     private final Services services;
     private final GrpcClient client;
     private final Caller caller;
+    private final String clientId;
     private final Holder holder = new Holder();
 
     /** The topics whose transactions it is asked about, by their full names. */
     private final Map<String, Producing> producing = new HashMap<>();
 
     private @Nullable Call telemetry;
-    private @Nullable Settings settings;
-    private long seenNanos;
+    private @Nullable GrpcMember member;
+    private Registration consuming = () -> {};
+    private volatile long seenNanos;
+
+    /** Of the last command that asked for them, and its number. */
+    private CompletableFuture<String> stackTraces = CompletableFuture.completedFuture("");
+
+    private long nonce;
 
     /** The registration is null while nobody could be asked. */
     private record Producing(Resource topic, @Nullable Registration registration) {}
 
-    ClientSession(Services services, GrpcClient client, Caller caller) {
+    ClientSession(Services services, GrpcClient client, Caller caller, String clientId) {
         this.services = services;
         this.client = client;
         this.caller = caller;
+        this.clientId = clientId;
     }
 
     @Override
@@ -67,7 +89,7 @@ final class ClientSession implements HalfMessages.Checker {
 
     /** What it last said of itself. */
     @Nullable Settings settings() {
-        return settings;
+        return member == null ? null : member.settings();
     }
 
     void seen(long nanos) {
@@ -78,9 +100,15 @@ final class ClientSession implements HalfMessages.Checker {
         return seenNanos;
     }
 
+    /** The same since 1970. Any thread. */
+    long seenMillis() {
+        return services.clock().wallMillis()
+                - TimeUnit.NANOSECONDS.toMillis(services.clock().nanoTime() - seenNanos);
+    }
+
     /** The client has sent its settings on this call, and takes commands there. */
     void attach(Call call, Settings said) {
-        settings = said;
+        describe(said);
         telemetry = call;
         call.onEnd(
                 () -> {
@@ -90,6 +118,22 @@ final class ClientSession implements HalfMessages.Checker {
                 });
         List.copyOf(producing.values()).forEach(each -> produces(each.topic));
         said.topics().forEach(this::produces);
+    }
+
+    /** Tools list it by these settings from now on. */
+    void describe(Settings said) {
+        long since = member == null ? services.clock().wallMillis() : member.sinceMillis();
+        member = new GrpcMember(this, clientId, said, since);
+        Registration before = consuming;
+        consuming =
+                said.type() == ClientType.PRODUCER
+                        ? () -> {}
+                        : services.grpcMembers().consuming(group(said.group()), member);
+        before.close();
+    }
+
+    private GroupId group(Resource name) {
+        return new GroupId(caller.tenant(), name.fullName());
     }
 
     private void detach() {
@@ -110,12 +154,53 @@ final class ClientSession implements HalfMessages.Checker {
         String name = topic.fullName();
         Producing known = producing.get(name);
         if (known == null ? producing.size() < MOST_TOPICS : known.registration == null) {
-            Registration joined =
-                    telemetry == null
-                            ? null
-                            : services.halfMessages()
-                                    .join(new GroupId(caller.tenant(), name), this);
-            producing.put(name, new Producing(topic, joined));
+            producing.put(name, new Producing(topic, join(group(topic))));
+        }
+    }
+
+    private @Nullable Registration join(GroupId group) {
+        if (telemetry == null || member == null) {
+            return null;
+        }
+        Registration checked = services.halfMessages().join(group, this);
+        Registration listed = services.grpcMembers().producing(group, member);
+        return () -> {
+            checked.close();
+            listed.close();
+        };
+    }
+
+    /** See {@link GrpcMembers.Member#stackTraces}. Who asks meanwhile gets the same. Any thread. */
+    CompletionStage<String> stackTraces() {
+        return CompletableFuture.supplyAsync(this::askForStackTraces, loop())
+                .thenCompose(answer -> answer);
+    }
+
+    private CompletionStage<String> askForStackTraces() {
+        if (stackTraces.isDone()) {
+            var answer = new CompletableFuture<String>();
+            stackTraces = answer;
+            var timeout =
+                    loop().schedule(
+                                    () -> answer.completeExceptionally(silent()),
+                                    ANSWER_SECONDS,
+                                    TimeUnit.SECONDS);
+            var _ = answer.thenRun(() -> timeout.cancel(false));
+            if (telemetry != null) {
+                telemetry.send(StackTraces.command(Long.toString(++nonce)));
+            }
+        }
+        return stackTraces;
+    }
+
+    private RefusedException silent() {
+        return new RefusedException(
+                Reason.BUSY, "the client '" + clientId + "' did not send its stack traces");
+    }
+
+    void told(StackTraces answer) {
+        if (answer.nonce().equals(Long.toString(nonce))) {
+            stackTraces.complete(answer.text());
         }
     }
 
@@ -148,6 +233,7 @@ final class ClientSession implements HalfMessages.Checker {
 
     /** The client is gone. */
     void end() {
+        consuming.close();
         holder.releaseAll();
         endTelemetry();
     }

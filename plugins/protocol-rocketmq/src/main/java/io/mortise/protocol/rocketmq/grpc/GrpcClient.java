@@ -256,7 +256,8 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                             new Caller(
                                     services.broker().security(),
                                     principal,
-                                    remote().getAddress().getHostAddress()));
+                                    remote().getAddress().getHostAddress()),
+                            clientId);
             sessions.put(key, session);
             connection.established();
             connection.identified(clientId, principal);
@@ -314,6 +315,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
             Settings settings = session.settings();
             if (settings != null) {
                 details.put("type", settings.type().name());
+                details.put("language", settings.language());
                 details.put("version", settings.version());
                 settings.subscriptions()
                         .forEach(

@@ -56,7 +56,6 @@ final class GrpcMapping {
                     Properties.TRANSACTIONAL,
                     Properties.PRODUCER_GROUP,
                     Properties.CHECK_IMMUNITY_SECONDS,
-                    Properties.CHECK_TIMES,
                     Properties.REAL_TOPIC,
                     Properties.RETRY_TOPIC,
                     Properties.ORIGIN_MESSAGE_ID,
@@ -157,6 +156,7 @@ final class GrpcMapping {
     }
 
     private static void check(Message message) {
+        require(!message.body().isEmpty(), Code.MESSAGE_BODY_EMPTY, "a message has a body");
         require(
                 !message.id().isBlank() && plain(message.id()),
                 Code.ILLEGAL_MESSAGE_ID,
@@ -221,7 +221,7 @@ final class GrpcMapping {
 
     /** Some clients mean zlib by GZIP. Gives one byte too many of a body that is too large. */
     private static byte[] inflate(ByteString body, int mostBytes) {
-        boolean gzip = !body.isEmpty() && body.byteAt(0) == 0x1F;
+        boolean gzip = body.byteAt(0) == 0x1F;
         try (InputStream in =
                 gzip
                         ? new GZIPInputStream(body.newInput())

@@ -34,6 +34,9 @@ final class Login {
                     "MQv2-HMAC-SHA1 +Credential=([^,/]++)[^,]*+, *+SignedHeaders=[^,]*+,"
                             + " *+Signature=(\\p{XDigit}{40})");
 
+    /** The clients for Python and Go sign even without an access key. */
+    private static final Pattern NO_ACCESS_KEY = Pattern.compile("MQv2-HMAC-SHA1 +Credential=[,/]");
+
     private record Waiting(Call call, Security.AuthenticationCallback callback) {}
 
     private final Security security;
@@ -77,7 +80,8 @@ final class Login {
         }
     }
 
-    private void judge(String shown, String time, Security.AuthenticationCallback callback) {
+    private void judge(String header, String time, Security.AuthenticationCallback callback) {
+        String shown = header.isEmpty() || NO_ACCESS_KEY.matcher(header).lookingAt() ? "" : header;
         if (admission != null
                 && shown.equals(authorization)
                 && (shown.isEmpty() || time.equals(dateTime))) {

@@ -31,6 +31,7 @@ record ProducerMethods(Services services) {
         String name = first.topic().fullName();
         Topic topic = services.catalog().find(request.caller(), Operation.WRITE, name);
         MessageType type = GrpcMapping.typeOf(first);
+        List<RocketMessage> converted = convert(request, messages, type);
         if (topic != null
                 && !GrpcMapping.acceptedTypes(services.catalog().settings(topic)).contains(type)) {
             throw new StatusException(
@@ -39,7 +40,6 @@ record ProducerMethods(Services services) {
                             .formatted(
                                     name, services.catalog().settings(topic).messageType(), type));
         }
-        List<RocketMessage> converted = convert(request, messages, type);
         if (type == MessageType.TRANSACTION) {
             request.session().produces(first.topic());
         }

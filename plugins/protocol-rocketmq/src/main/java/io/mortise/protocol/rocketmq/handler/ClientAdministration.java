@@ -8,6 +8,8 @@ import io.mortise.protocol.rocketmq.codec.Json;
 import io.mortise.protocol.rocketmq.codec.RequestCode;
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.GrpcMembers;
+import io.mortise.protocol.rocketmq.core.ListedClient;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.core.Subscription;
 import io.mortise.protocol.rocketmq.mapping.MessageIds;
@@ -15,33 +17,36 @@ import io.mortise.protocol.rocketmq.session.Clients;
 import io.mortise.protocol.rocketmq.session.Member;
 import io.mortise.protocol.rocketmq.session.Rejection;
 import io.mortise.protocol.rocketmq.session.Request;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Operation;
 import io.netty.buffer.Unpooled;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** mqadmin's requests about the clients that are connected. */
 final class ClientAdministration {
+    private final Remoting remoting;
     private final Services services;
     private final Clients clients;
 
     ClientAdministration(Remoting remoting) {
+        this.remoting = remoting;
         this.services = remoting.services();
         this.clients = remoting.clients();
     }
 
     void consumers(Request request) {
-        List<Member> members = online(Remoting.group(request, Operation.DESCRIBE, "consumerGroup"));
+        List<ListedClient> members =
+                online(Remoting.group(request, Operation.DESCRIBE, "consumerGroup"));
         Map<String, Object> subscriptions = new TreeMap<>();
-        members.forEach(
-                member ->
-                        member.subscriptions()
-                                .forEach(
-                                        (topic, it) ->
-                                                subscriptions.put(topic, it.data().values())));
+        members.forEach(member -> subscriptions.putAll(member.subscriptionTable()));
         Fields first = members.getFirst().data();
         request.replyJson(
                 Json.object(
@@ -57,8 +62,8 @@ final class ClientAdministration {
                         first.optional("consumeFromWhere")));
     }
 
-    private List<Member> online(GroupId group) {
-        List<Member> members = clients.consumers(group);
+    private List<ListedClient> online(GroupId group) {
+        List<ListedClient> members = remoting.consumers(group);
         if (members.isEmpty()) {
             throw new Rejection(
                     ResponseCode.CONSUMER_NOT_ONLINE,
@@ -67,7 +72,7 @@ final class ClientAdministration {
         return members;
     }
 
-    private static Object connections(List<Member> members) {
+    private static Object connections(List<ListedClient> members) {
         return members.stream()
                 .map(
                         it ->
@@ -75,7 +80,7 @@ final class ClientAdministration {
                                         "clientId",
                                         it.clientId(),
                                         "clientAddr",
-                                        it.connection().address(),
+                                        it.address(),
                                         "language",
                                         it.language(),
                                         "version",
@@ -87,20 +92,23 @@ final class ClientAdministration {
         GroupId group = Remoting.group(request, Operation.DESCRIBE, "group");
         String topic = request.fields().text("topic");
         Subscription found = clients.subscription(group, topic);
+        Map<String, ?> data =
+                found != null
+                        ? found.data().values()
+                        : services.grpcMembers().consumers(group).stream()
+                                .map(it -> it.subscriptionTable().get(topic))
+                                .filter(Objects::nonNull)
+                                .findAny()
+                                .orElse(null);
         request.replyJson(
-                Json.object(
-                        "group",
-                        group.name(),
-                        "topic",
-                        topic,
-                        "subscriptionData",
-                        found == null ? null : found.data().values()));
+                Json.object("group", group.name(), "topic", topic, "subscriptionData", data));
     }
 
     void producers(Request request) {
         request.caller().requireOnCluster(Operation.DESCRIBE);
         String name = request.fields().text("producerGroup");
-        List<Member> members = clients.producers(new GroupId(request.caller().tenant(), name));
+        List<ListedClient> members =
+                remoting.producers(new GroupId(request.caller().tenant(), name));
         if (members.isEmpty()) {
             throw new Rejection(
                     ResponseCode.SYSTEM_ERROR, "the producer group[" + name + "] not exist");
@@ -111,17 +119,20 @@ final class ClientAdministration {
     void allProducers(Request request) {
         request.caller().requireOnCluster(Operation.DESCRIBE);
         Map<String, Object> table = new TreeMap<>();
-        for (GroupId group : clients.producerGroups(request.caller().tenant())) {
+        TenantId tenant = request.caller().tenant();
+        Set<GroupId> groups = new HashSet<>(clients.producerGroups(tenant));
+        groups.addAll(services.grpcMembers().producerGroups(tenant));
+        for (GroupId group : groups) {
             table.put(
                     group.name(),
-                    clients.producers(group).stream()
+                    remoting.producers(group).stream()
                             .map(
                                     it ->
                                             Json.object(
                                                     "clientId",
                                                     it.clientId(),
                                                     "remoteIP",
-                                                    it.connection().address(),
+                                                    it.address(),
                                                     "language",
                                                     it.language(),
                                                     "version",
@@ -139,7 +150,11 @@ final class ClientAdministration {
      */
     void runningInfo(Request request) {
         GroupId group = Remoting.group(request, Operation.READ, "consumerGroup");
-        Member member = member(request, group);
+        ListedClient client = member(request, group);
+        if (!(client instanceof Member member)) {
+            runningInfo(request, (GrpcMembers.Member) client);
+            return;
+        }
         relay(
                 request,
                 member.connection()
@@ -154,9 +169,35 @@ final class ClientAdministration {
                                 request.fields().flag("jstackEnable", false)));
     }
 
+    /** Such a client tells only of its threads; the rest is from its settings. */
+    private static void runningInfo(Request request, GrpcMembers.Member member) {
+        request.after(
+                request.fields().flag("jstackEnable", false)
+                        ? member.stackTraces()
+                        : CompletableFuture.completedFuture(""),
+                threads ->
+                        request.replyJson(
+                                Json.object(
+                                        "properties",
+                                        Map.of(
+                                                "PROP_CONSUME_TYPE",
+                                                member.data().text("consumeType"),
+                                                "PROP_CONSUMER_START_TIMESTAMP",
+                                                Long.toString(member.sinceMillis())),
+                                        "subscriptionSet",
+                                        member.subscriptionTable().values(),
+                                        "jstack",
+                                        threads.isEmpty() ? null : threads)));
+    }
+
     void consumeDirectly(Request request) {
         GroupId group = Remoting.group(request, Operation.READ, "consumerGroup");
-        Member member = member(request, group);
+        if (!(member(request, group) instanceof Member member)) {
+            throw new Rejection(
+                    ResponseCode.SYSTEM_ERROR,
+                    "a client of gRPC cannot be handed a message: send it again, or reset the"
+                            + " group's offset");
+        }
         String id = request.fields().text("msgId");
         relay(
                 request,
@@ -177,7 +218,7 @@ final class ClientAdministration {
                                                         services.settings().brokerName())));
     }
 
-    private Member member(Request request, GroupId group) {
+    private ListedClient member(Request request, GroupId group) {
         String clientId = request.fields().text("clientId");
         return online(group).stream()
                 .filter(it -> it.clientId().equals(clientId))

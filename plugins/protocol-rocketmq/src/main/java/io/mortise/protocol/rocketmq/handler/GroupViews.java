@@ -43,12 +43,8 @@ public final class GroupViews implements ConsumerGroupChanges {
                 .thenApply(
                         group -> {
                             List<Member> members =
-                                    remoting.clients().consumers(group).stream()
-                                            .map(
-                                                    it ->
-                                                            new Member(
-                                                                    it.clientId(),
-                                                                    it.connection().address()))
+                                    remoting.consumers(group).stream()
+                                            .map(it -> new Member(it.clientId(), it.address()))
                                             .toList();
                             List<Position> positions = new ArrayList<>();
                             services.offsets()
@@ -120,7 +116,7 @@ public final class GroupViews implements ConsumerGroupChanges {
         return existing(tenant, name)
                 .thenApply(
                         group -> {
-                            if (!remoting.clients().consumers(group).isEmpty()) {
+                            if (!remoting.consumers(group).isEmpty()) {
                                 throw new RefusedException(
                                         Reason.IN_USE,
                                         "group '" + name + "' has members: stop them first");

@@ -6,6 +6,7 @@ import io.mortise.protocol.rocketmq.codec.Json;
 import io.mortise.protocol.rocketmq.core.Caller;
 import io.mortise.protocol.rocketmq.core.Catalog;
 import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.ListedClient;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.mapping.Names;
 import io.mortise.protocol.rocketmq.pop.PopQueues;
@@ -20,12 +21,14 @@ import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** What the handlers of one run of the plugin share. */
 public record Remoting(
@@ -37,6 +40,23 @@ public record Remoting(
                 new QueueLocks(services.clock()),
                 new OffsetResets(services.offsets(), pop),
                 pop);
+    }
+
+    /** Of remoting and gRPC, in order of their ids. */
+    List<ListedClient> consumers(GroupId group) {
+        return sorted(clients.consumers(group), services.grpcMembers().consumers(group));
+    }
+
+    /** Of remoting and gRPC, in order of their ids. */
+    List<ListedClient> producers(GroupId group) {
+        return sorted(clients.producers(group), services.grpcMembers().producers(group));
+    }
+
+    private static List<ListedClient> sorted(
+            List<? extends ListedClient> some, List<? extends ListedClient> others) {
+        return Stream.<ListedClient>concat(some.stream(), others.stream())
+                .sorted(Comparator.comparing(ListedClient::clientId))
+                .toList();
     }
 
     /** RocketMQ's MessageQueue. */

@@ -4,8 +4,10 @@ package io.mortise.protocol.rocketmq.session;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
 import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.protocol.rocketmq.core.ListedClient;
 import io.mortise.protocol.rocketmq.core.Subscription;
 
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -23,12 +25,21 @@ public record Member(
         int version,
         long seenMillis,
         Fields data,
-        Map<String, Subscription> subscriptions) {
+        Map<String, Subscription> subscriptions)
+        implements ListedClient {
     public Member {
         subscriptions = Map.copyOf(subscriptions);
     }
 
-    public boolean broadcasting() {
-        return data.text("messageModel", "").equalsIgnoreCase("BROADCASTING");
+    @Override
+    public String address() {
+        return connection.address();
+    }
+
+    @Override
+    public Map<String, Map<String, ?>> subscriptionTable() {
+        Map<String, Map<String, ?>> table = new HashMap<>();
+        subscriptions.forEach((topic, it) -> table.put(topic, it.data().values()));
+        return table;
     }
 }

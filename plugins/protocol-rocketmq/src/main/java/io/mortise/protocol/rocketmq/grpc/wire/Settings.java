@@ -11,12 +11,14 @@ import java.util.List;
  *
  * @param topics that a producer sends to
  * @param group of a consumer; a producer's has an empty name
+ * @param language as remoting's LanguageCode names it
  */
 public record Settings(
         ClientType type,
         List<Resource> topics,
         Resource group,
         List<Subscription> subscriptions,
+        String language,
         String version) {
     private static final int PUBLISHING = 5;
     private static final int SUBSCRIPTION = 6;
@@ -46,7 +48,23 @@ public record Settings(
                                 new Subscription(
                                         Resource.read(entry.message(1)),
                                         Requests.FilterExpression.read(entry.message(2)))),
+                language(fields.message(7).int32(1)),
                 fields.message(7).text(2));
+    }
+
+    private static String language(int number) {
+        return switch (number) {
+            case 1 -> "JAVA";
+            case 2 -> "CPP";
+            case 3 -> "DOTNET";
+            case 4 -> "GO";
+            case 5 -> "RUST";
+            case 6 -> "PYTHON";
+            case 7 -> "PHP";
+            case 8 -> "NODE_JS";
+            case 9 -> "RUBY";
+            default -> "OTHER";
+        };
     }
 
     /** The broker's answer to a producer: three attempts at a send, 10 ms to 1 s apart. */

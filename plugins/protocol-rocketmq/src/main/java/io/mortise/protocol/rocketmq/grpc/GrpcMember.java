@@ -1,0 +1,95 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.grpc;
+
+import io.mortise.protocol.rocketmq.codec.Fields;
+import io.mortise.protocol.rocketmq.codec.Frames;
+import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.core.GrpcMembers;
+import io.mortise.protocol.rocketmq.grpc.wire.ClientType;
+import io.mortise.protocol.rocketmq.grpc.wire.Requests;
+import io.mortise.protocol.rocketmq.grpc.wire.Settings;
+import io.netty.util.NetUtil;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** A client's settings in the words of remoting's tools, as RocketMQ's proxy puts them. */
+record GrpcMember(ClientSession session, String clientId, Settings settings, long sinceMillis)
+        implements GrpcMembers.Member {
+    @Override
+    public String address() {
+        return NetUtil.toSocketAddressString(session.client().remote());
+    }
+
+    @Override
+    public String language() {
+        return settings.language();
+    }
+
+    /** These clients' releases have no number in remoting, so it is the broker's. */
+    @Override
+    public int version() {
+        return Frames.VERSION;
+    }
+
+    @Override
+    public long seenMillis() {
+        return session.seenMillis();
+    }
+
+    @Override
+    public Fields data() {
+        return settings.type() == ClientType.PRODUCER
+                ? Fields.NONE
+                : new Fields(
+                        Map.of(
+                                "consumeType",
+                                settings.type() == ClientType.PUSH_CONSUMER
+                                        ? "CONSUME_PASSIVELY"
+                                        : "CONSUME_ACTIVELY",
+                                "consumeFromWhere",
+                                "CONSUME_FROM_LAST_OFFSET"));
+    }
+
+    @Override
+    public Map<String, Map<String, ?>> subscriptionTable() {
+        Map<String, Map<String, ?>> table = new HashMap<>();
+        for (Settings.Subscription each : settings.subscriptions()) {
+            String topic = each.topic().fullName();
+            Requests.FilterExpression filter = each.filter();
+            String expression = filter.expression().isBlank() ? "*" : filter.expression();
+            table.put(
+                    topic,
+                    Json.object(
+                            "topic",
+                            topic,
+                            "expressionType",
+                            filter.sql() ? "SQL92" : "TAG",
+                            "subString",
+                            expression,
+                            "tagsSet",
+                            filter.sql() ? List.of() : tags(expression),
+                            "subVersion",
+                            0));
+        }
+        return table;
+    }
+
+    private static List<String> tags(String expression) {
+        return expression.equals("*")
+                ? List.of()
+                : Arrays.stream(expression.split("\\|\\|"))
+                        .map(String::strip)
+                        .filter(tag -> !tag.isEmpty())
+                        .toList();
+    }
+
+    @Override
+    public CompletionStage<String> stackTraces() {
+        return session.stackTraces();
+    }
+}

@@ -26,8 +26,10 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -130,6 +133,17 @@ final class DelayedMessagesTest {
         return factory.newConnection();
     }
 
+    private static BlockingQueue<String> queueOf(Connection connection, String bindingKey)
+            throws Exception {
+        Channel channel = connection.createChannel();
+        String queue = channel.queueDeclare().getQueue();
+        channel.queueBind(queue, "amq.topic", bindingKey);
+        var queued = new LinkedBlockingQueue<String>();
+        channel.basicConsume(
+                queue, true, (_, it) -> queued.add(new String(it.getBody(), UTF_8)), _ -> {});
+        return queued;
+    }
+
     @Test
     void everyProtocolSeesARecordWhenItIsDue() throws Exception {
         create("orders", Map.of());
@@ -138,12 +152,7 @@ final class DelayedMessagesTest {
         try (var arrived = device.publishes(MqttGlobalPublishFilter.ALL);
                 Connection connection = amqp()) {
             device.subscribeWith().topicFilter("orders/#").send();
-            Channel channel = connection.createChannel();
-            String queue = channel.queueDeclare().getQueue();
-            channel.queueBind(queue, "amq.topic", "orders.#");
-            var queued = new LinkedBlockingQueue<String>();
-            channel.basicConsume(
-                    queue, true, (_, it) -> queued.add(new String(it.getBody(), UTF_8)), _ -> {});
+            BlockingQueue<String> queued = queueOf(connection, "orders.#");
 
             long sent = System.currentTimeMillis();
             try (var producer = producer(Map.of("linger.ms", 60_000, "compression.type", "zstd"))) {
@@ -213,12 +222,64 @@ final class DelayedMessagesTest {
     }
 
     @Test
+    void aTransactionsRecordsWaitForItsCommitAndForTheirTime() throws Exception {
+        create("orders", Map.of());
+        Mqtt5BlockingClient device = device();
+        try (var arrived = device.publishes(MqttGlobalPublishFilter.ALL);
+                Connection connection = amqp();
+                var plain = producer(Map.of());
+                var producer = producer(Map.of("transactional.id", "t", "linger.ms", 60_000))) {
+            device.subscribeWith().topicFilter("orders/#").send();
+            BlockingQueue<String> queued = queueOf(connection, "orders.#");
+            ThrowingConsumer<String> comes =
+                    value -> {
+                        assertThat(
+                                        arrived.receive(60, TimeUnit.SECONDS)
+                                                .orElseThrow()
+                                                .getPayloadAsBytes())
+                                .asString()
+                                .isEqualTo(value);
+                        assertThat(queued.poll(60, TimeUnit.SECONDS)).isEqualTo(value);
+                    };
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(record("orders", "aborted", DELAY, 0));
+            producer.send(record("orders", "aborted and delayed", DELAY, 1));
+            producer.flush();
+            producer.abortTransaction();
+
+            producer.beginTransaction();
+            producer.send(record("orders", "not today", DELAY, AN_HOUR));
+            producer.flush(); // a batch of which nothing is appended
+            producer.send(record("orders", "overdue", DELAY, 1));
+            producer.send(record("orders", "prompt", DELAY, 0));
+            producer.flush();
+            plain.send(record("orders", "overtakes", DELAY, 2)).get();
+            comes.accept("overtakes");
+            long due = System.currentTimeMillis() + 300;
+            producer.send(record("orders", "later", DUE, due));
+            producer.commitTransaction();
+
+            List.of("prompt", "overdue", "later").forEach(comes);
+            List<ConsumerRecord<String, String>> uncommitted = read("orders", 5);
+            assertThat(uncommitted)
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("aborted", "prompt", "overtakes", "overdue", "later");
+            assertThat(uncommitted.getLast().timestamp()).isGreaterThanOrEqualTo(due);
+        } finally {
+            device.disconnect();
+        }
+    }
+
+    @Test
     void librdkafkaWritesAndReadsPastThePlacesThatStayEmpty() throws Exception {
         create("jobs", Map.of());
         kcat("1\n2\n", "-P", "-H", DELAY + "=" + AN_HOUR, "-X", "enable.idempotence=true");
         assertThat(kcat("", "-C", "-e")).isEmpty();
         kcat("3\n", "-P", "-H", DELAY + "=100");
         assertThat(kcat("", "-C", "-c", "1")).isEqualTo("3\n");
+        kcat("4\n", "-P", "-H", DELAY + "=1", "-X", "transactional.id=kcat", "-m", "60");
+        assertThat(kcat("", "-C", "-c", "2")).isEqualTo("3\n4\n");
     }
 
     private String kcat(String input, String... options) throws Exception {
@@ -254,6 +315,22 @@ final class DelayedMessagesTest {
             assertThat(read("amq.exchange.later", 1))
                     .extracting(ConsumerRecord::value)
                     .containsExactly("after 100");
+        }
+    }
+
+    /** Two bytes each, and next to none when compressed; but objects on the broker's heap. */
+    @Test
+    void tooManyHeadersAreRefusedBeforeTheyAreRead() throws Exception {
+        create("t", Map.of());
+        var record = record("t", "a", DELAY, 1);
+        var empty = new RecordHeader("", null);
+        for (int i = 0; i < 500_000; i++) {
+            record.headers().add(empty);
+        }
+        try (var producer = producer(Map.of("compression.type", "zstd"))) {
+            assertThatThrownBy(() -> producer.send(record).get())
+                    .hasCauseInstanceOf(InvalidRecordException.class)
+                    .hasMessageContaining("at most 500000 records and headers");
         }
     }
 

@@ -5,6 +5,8 @@ package io.mortise.tests.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.broker.EmbeddedBroker;
+
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -131,6 +133,26 @@ final class TransactionClients implements AutoCloseable {
                     });
         }
         return values;
+    }
+
+    /** Waits until nothing is delayed any more, whether it was appended or dropped. */
+    static void awaitNothingHeld(EmbeddedBroker broker) throws Exception {
+        await(
+                "nothing is held",
+                () ->
+                        broker.broker()
+                                        .heldMessages()
+                                        .undecided("any")
+                                        .toCompletableFuture()
+                                        .handle((_, failed) -> failed == null)
+                                        .get() // its log is read
+                                && broker.administration()
+                                        .metrics()
+                                        .lines()
+                                        .anyMatch(
+                                                it ->
+                                                        it.matches(
+                                                                "mortise_held_messages 0(\\.0)?")));
     }
 
     /** A group's offset once no transaction holds one for it; -1 if there is none. */

@@ -102,6 +102,7 @@ class TransactionDiskFailureTest {
                 disk.faults((_, _) -> {});
             }
             successor().close();
+            TransactionClients.awaitNothingHeld(broker);
             long offset = clients.stableOffset("g", INPUT);
             assertThat(offset)
                     .as("round %d", round)
@@ -109,7 +110,7 @@ class TransactionDiskFailureTest {
             assertThat(clients.committed("t"))
                     .as("round %d", round)
                     .filteredOn(("" + round)::equals)
-                    .hasSize(offset == round ? 2 : 0);
+                    .hasSize(offset == round ? 3 : 0);
             last = offset;
         } while (failed);
         assertThat(last)
@@ -139,6 +140,7 @@ class TransactionDiskFailureTest {
     private static boolean transact(TransactionWire wire, int round) throws IOException {
         return wire.produce(PRODUCE_2, "t", 0, 0, "" + round) == NONE
                 && wire.produce(PRODUCE_2, "t", 1, 0, "" + round) == NONE
+                && wire.produceDelayed("t", 1, 1, "" + round) == NONE
                 && wire.addOffsets("g") == NONE
                 && wire.commitOffset("g", "t", round) == NONE
                 && wire.end(END_2, true) == NONE;

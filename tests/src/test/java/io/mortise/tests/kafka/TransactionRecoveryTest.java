@@ -68,7 +68,10 @@ class TransactionRecoveryTest {
 
     @TempDir Path home;
 
-    /** A transaction with a record in each of two partitions and an offset, all named as it. */
+    /**
+     * A transaction with a record in each of two partitions, a delayed one and an offset, all named
+     * as it.
+     */
     private enum Crash {
         ONGOING(TransactionState.ONGOING, 0),
         COMMIT_DECIDED(TransactionState.PREPARE_COMMIT, 0),
@@ -130,7 +133,15 @@ class TransactionRecoveryTest {
                             .as(name)
                             .isEqualTo(NONE);
                 }
-                assertThat(clients.committed(name)).as(name).hasSize(crash.commits() ? 2 : 0);
+            }
+            TransactionClients.awaitNothingHeld(broker.broker());
+            for (Crash crash : Crash.values()) {
+                String name = crash.name();
+                // Only a backup leaves a delayed record undecided behind a completion: it goes.
+                int committed = crash == Crash.COMMIT_COMPLETE ? 2 : 3;
+                assertThat(clients.committed(name))
+                        .as(name)
+                        .hasSize(crash.commits() ? committed : 0);
                 assertThat(clients.stableOffset(name, new TopicPartition(name, 0)))
                         .as(name)
                         .isEqualTo(crash.commits() ? 7 : -1);
@@ -151,6 +162,7 @@ class TransactionRecoveryTest {
             assertThat(wire.init(LONG)).isEqualTo(NONE);
             assertThat(wire.produce(PRODUCE_2, name, 0, 0, "left")).isEqualTo(NONE);
             assertThat(wire.produce(PRODUCE_2, name, 1, 0, "right")).isEqualTo(NONE);
+            assertThat(wire.produceDelayed(name, 1, 1, "delayed")).isEqualTo(NONE);
             await(
                     "groups are served",
                     () ->
@@ -315,9 +327,13 @@ class TransactionRecoveryTest {
                 assertThat(unanswered.init(LONG)).as("asked again").isEqualTo(NONE);
                 assertThat(unanswered.epoch).isEqualTo((short) 1);
                 assertThat(wire.produce(PRODUCE_1, "stop", 0, 1, "later")).isEqualTo(NONE);
+                assertThat(wire.produceDelayed("stop", 1, 1, "delayed"))
+                        .as("sent again")
+                        .isEqualTo(NONE);
                 assertThat(wire.end(END_2, true)).isEqualTo(NONE);
+                TransactionClients.awaitNothingHeld(broker.broker());
                 assertThat(clients.committed("stop"))
-                        .containsExactlyInAnyOrder("left", "right", "later");
+                        .containsExactlyInAnyOrder("left", "right", "later", "delayed");
                 assertThat(clients.stableOffset("stop", new TopicPartition("stop", 0)))
                         .isEqualTo(7);
             }

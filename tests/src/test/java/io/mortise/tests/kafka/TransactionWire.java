@@ -6,6 +6,8 @@ package io.mortise.tests.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
@@ -135,16 +137,27 @@ final class TransactionWire implements AutoCloseable {
         return error();
     }
 
+    /** A record with a delay of 1 ms: it waits for its transaction alone. */
+    Errors produceDelayed(String topic, int partition, int sequence, String value)
+            throws IOException {
+        Header[] delay = {new RecordHeader("mortise-delay-ms", "1".getBytes(UTF_8))};
+        var record = new SimpleRecord(-1, null, value.getBytes(UTF_8), delay);
+        startProduce(PRODUCE_2, topic, partition, sequence, record);
+        return error();
+    }
+
     /** Does not wait: {@link #error} is the answer. */
     void startProduce(int version, String topic, int partition, int sequence, String value)
             throws IOException {
+        startProduce(version, topic, partition, sequence, new SimpleRecord(value.getBytes(UTF_8)));
+    }
+
+    private void startProduce(
+            int version, String topic, int partition, int sequence, SimpleRecord record)
+            throws IOException {
         var records =
                 MemoryRecords.withTransactionalRecords(
-                        Compression.NONE,
-                        producerId,
-                        epoch,
-                        sequence,
-                        new SimpleRecord(value.getBytes(UTF_8)));
+                        Compression.NONE, producerId, epoch, sequence, record);
         var asked = new ProduceRequestData().setTransactionalId(id).setAcks((short) -1);
         asked.topicData()
                 .add(

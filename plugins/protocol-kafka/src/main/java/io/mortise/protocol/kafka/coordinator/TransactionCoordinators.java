@@ -36,6 +36,7 @@ public final class TransactionCoordinators implements AutoCloseable {
     private final TransactionSettings settings;
     private final GroupCoordinators groups;
     private final ProducerIds producerIds;
+    private final TransactionDelays delays;
     private final TransactionMetrics metrics;
     private final Map<TenantId, CompletableFuture<Transactions>> serving =
             new ConcurrentHashMap<>();
@@ -52,6 +53,7 @@ public final class TransactionCoordinators implements AutoCloseable {
         this.settings = settings;
         this.groups = groups;
         this.producerIds = new ProducerIds(context.broker());
+        this.delays = new TransactionDelays(context.broker(), context.clock());
         this.metrics =
                 new TransactionMetrics(
                         context.metrics(),
@@ -82,6 +84,11 @@ public final class TransactionCoordinators implements AutoCloseable {
     /** For idempotent producers, too. */
     public ProducerIds producerIds() {
         return producerIds;
+    }
+
+    /** Of all tenants. */
+    public TransactionDelays delays() {
+        return delays;
     }
 
     /** Whether the tenant has ever had a transactional producer. */
@@ -155,7 +162,8 @@ public final class TransactionCoordinators implements AutoCloseable {
         if (closed) {
             throw new IllegalStateException("the plugin stops");
         }
-        var transactions = new Transactions(context, log, settings, groups, producerIds, metrics);
+        var transactions =
+                new Transactions(context, log, settings, groups, producerIds, delays, metrics);
         running.put(log.tenant(), transactions);
         return transactions;
     }

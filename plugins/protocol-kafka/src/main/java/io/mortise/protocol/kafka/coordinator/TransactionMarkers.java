@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Writes markers to one tenant's partitions, those of its groups' offsets included. Any thread. */
 final class TransactionMarkers {
@@ -31,24 +32,36 @@ final class TransactionMarkers {
     private final TenantId tenant;
     private final Topics topics;
     private final GroupCoordinators groups;
+    private final TransactionDelays delays;
     private final Scheduler scheduler;
 
     TransactionMarkers(
-            TenantId tenant, Topics topics, GroupCoordinators groups, Scheduler scheduler) {
+            TenantId tenant,
+            Topics topics,
+            GroupCoordinators groups,
+            TransactionDelays delays,
+            Scheduler scheduler) {
         this.tenant = tenant;
         this.topics = topics;
         this.groups = groups;
+        this.delays = delays;
         this.scheduler = scheduler;
     }
 
     /**
      * Tries until the marker is durable, or the partition needs none: it was deleted, or has seen a
-     * later one. Fails with NOT_COORDINATOR once it is not {@code wanted} any more.
+     * later one. Then likewise until the records that the transaction has delayed there are
+     * decided. Fails with NOT_COORDINATOR once it is not {@code wanted} any more.
      */
     CompletableFuture<Void> deliver(TopicPartition to, TransactionEnd end, BooleanSupplier wanted) {
-        var delivery = new Delivery(to, end, wanted);
-        delivery.run();
-        return delivery.done;
+        return new Delivery(to, end, wanted, () -> write(to, end))
+                .start()
+                .thenCompose(_ -> new Delivery(to, end, wanted, () -> toDelays(to, end)).start());
+    }
+
+    private CompletableFuture<Errors> toDelays(TopicPartition to, TransactionEnd end) {
+        return delays.end(tenant, to, end)
+                .handle((_, thrown) -> thrown == null ? Errors.NONE : Errors.KAFKA_STORAGE_ERROR);
     }
 
     private final class Delivery implements Runnable {
@@ -56,18 +69,29 @@ final class TransactionMarkers {
         private final TopicPartition to;
         private final TransactionEnd end;
         private final BooleanSupplier wanted;
+        private final Supplier<CompletableFuture<Errors>> attempt;
         private long pauseNanos = FIRST_RETRY_NANOS;
 
-        Delivery(TopicPartition to, TransactionEnd end, BooleanSupplier wanted) {
+        Delivery(
+                TopicPartition to,
+                TransactionEnd end,
+                BooleanSupplier wanted,
+                Supplier<CompletableFuture<Errors>> attempt) {
             this.to = to;
             this.end = end;
             this.wanted = wanted;
+            this.attempt = attempt;
+        }
+
+        CompletableFuture<Void> start() {
+            run();
+            return done;
         }
 
         @Override
         public void run() {
             if (wanted.getAsBoolean()) {
-                var _ = write(to, end).thenAccept(this::written);
+                var _ = attempt.get().thenAccept(this::written);
             } else {
                 done.completeExceptionally(Errors.NOT_COORDINATOR.exception());
             }

@@ -73,6 +73,7 @@ public final class Transactions implements AutoCloseable {
     private final TransactionSettings settings;
     private final TransactionRuntime runtime;
     private final TransactionRules rules;
+    private final TransactionDelays delays;
     private final TransactionMarkers markers;
     private final TransactionProgress progress;
     private final TransactionSweep sweep;
@@ -87,6 +88,7 @@ public final class Transactions implements AutoCloseable {
             TransactionSettings settings,
             GroupCoordinators groups,
             ProducerIds producerIds,
+            TransactionDelays delays,
             TransactionMetrics metrics) {
         this.tenant = log.tenant();
         this.topics = context.broker().topics();
@@ -95,7 +97,8 @@ public final class Transactions implements AutoCloseable {
         this.settings = settings;
         this.runtime = new TransactionRuntime(new TopicCoordinatorLog(log), scheduler, clock);
         this.rules = new TransactionRules(clock, producerIds::poll);
-        this.markers = new TransactionMarkers(tenant, topics, groups, scheduler);
+        this.delays = delays;
+        this.markers = new TransactionMarkers(tenant, topics, groups, delays, scheduler);
         this.progress = new TransactionProgress(runtime, rules, markers, metrics);
         this.sweep =
                 new TransactionSweep(
@@ -361,7 +364,10 @@ public final class Transactions implements AutoCloseable {
                                 .toArray(CompletableFuture<?>[]::new))
                 .thenCompose(_ -> loaded())
                 .thenComposeAsync(
-                        states -> mend(TransactionRecovery.compare(states, all)),
+                        states ->
+                                CompletableFuture.allOf(
+                                        mend(TransactionRecovery.compare(states, all)),
+                                        delays.keepOnly(tenant, states.values())),
                         scheduler::execute);
     }
 

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /**
  * One produce request: its batches are sequenced one after the other, answered when all of them
@@ -259,18 +260,21 @@ final class ProduceOperation implements Runnable {
 
     private void hold(DelayedBatch records, PartitionProduceResponse answer) {
         pending++;
-        records.holdIn(services.broker().heldMessages())
-                .whenCompleteAsync(
-                        (_, failure) -> {
-                            if (failure != null) {
-                                failed = true;
-                                answer.setErrorCode(RefusalErrors.of(failure).code())
-                                        .setErrorMessage(RefusalErrors.message(failure))
-                                        .setBaseOffset(UNKNOWN_OFFSET);
-                            }
-                            finishOne();
-                        },
-                        connection.loop());
+        CompletionStage<Long> held =
+                transaction != null && records.transactional()
+                        ? transaction.hold(records)
+                        : records.holdIn(services.broker().heldMessages());
+        held.whenCompleteAsync(
+                (_, failure) -> {
+                    if (failure != null) {
+                        failed = true;
+                        answer.setErrorCode(RefusalErrors.of(failure).code())
+                                .setErrorMessage(RefusalErrors.message(failure))
+                                .setBaseOffset(UNKNOWN_OFFSET);
+                    }
+                    finishOne();
+                },
+                connection.loop());
     }
 
     private void stall() {

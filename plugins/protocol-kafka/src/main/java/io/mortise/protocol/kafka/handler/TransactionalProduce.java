@@ -6,6 +6,7 @@ package io.mortise.protocol.kafka.handler;
 import io.mortise.protocol.kafka.coordinator.TransactionalProducer;
 import io.mortise.protocol.kafka.coordinator.Transactions.Admission;
 import io.mortise.protocol.kafka.coordinator.WriteGate;
+import io.mortise.protocol.kafka.mapping.DelayedBatch;
 import io.mortise.protocol.kafka.mapping.ProducedBatch;
 import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.protocol.kafka.session.Request;
@@ -24,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The transaction of one produce request. Its batches are appended inside the transaction's {@link
@@ -40,6 +42,7 @@ final class TransactionalProduce {
                     "a batch of a transaction needs a transactional id in its request");
 
     private final Services services;
+    private final TransactionCalls calls;
     private final Request<ProduceRequestData> request;
     private final List<TopicPartition> partitions = new ArrayList<>();
 
@@ -49,17 +52,19 @@ final class TransactionalProduce {
     private Errors error = Errors.NONE;
     private @Nullable WriteGate gate;
 
-    private TransactionalProduce(Services services, Request<ProduceRequestData> request) {
+    private TransactionalProduce(
+            Services services, TransactionCalls calls, Request<ProduceRequestData> request) {
         this.services = services;
+        this.calls = calls;
         this.request = request;
     }
 
     /** Serves a request that names a transactional id. */
     static void start(
             Services services, TransactionCalls calls, Request<ProduceRequestData> request) {
-        var transaction = new TransactionalProduce(services, request);
+        var transaction = new TransactionalProduce(services, calls, request);
         request.message().topicData().forEach(transaction::note);
-        transaction.enter(calls);
+        transaction.enter();
     }
 
     /** Notes what would be appended; the rest is refused when its turn comes. */
@@ -97,7 +102,7 @@ final class TransactionalProduce {
                         != 0;
     }
 
-    private void enter(TransactionCalls calls) {
+    private void enter() {
         if (producer == null) {
             append(new Admission(Errors.NONE, null));
             return;
@@ -169,6 +174,11 @@ final class TransactionalProduce {
                 : new ProducedBatch.Fault(
                         Errors.INVALID_PRODUCER_ID_MAPPING,
                         "the batches of one request are of one producer id and epoch");
+    }
+
+    /** Holds the delayed records of a batch that has its place, until the transaction ends. */
+    CompletionStage<Long> hold(DelayedBatch batch) {
+        return calls.coordinators().delays().hold(batch);
     }
 
     /** Nothing more will be appended: markers may follow. */

@@ -34,6 +34,7 @@ public final class DelayHeaders {
     private static final int LONGEST_VALUE = 64;
 
     private boolean seen;
+    private long headers;
 
     /** Whether a header's name of that many bytes is worth a {@link #look}. */
     static boolean candidate(int length) {
@@ -43,6 +44,15 @@ public final class DelayHeaders {
     /** Looks at a header's name, between position and limit. */
     void look(ByteBuffer name) {
         seen |= name.equals(DELAY_BYTES) || name.equals(DUE_BYTES);
+    }
+
+    /** Counts a record's headers of any name. */
+    void count(int ofRecord) {
+        headers += ofRecord;
+    }
+
+    long headers() {
+        return headers;
     }
 
     boolean seen() {

@@ -34,8 +34,14 @@ import java.util.concurrent.CompletionStage;
 public final class DelayedBatch {
     private static final String OWNER = "kafka";
 
+    /** Each becomes objects on the heap, and may have taken next to no bytes on the wire. */
+    private static final int MOST_RECORDS_AND_HEADERS = 500_000;
+
     private final Topic topic;
     private final int partition;
+    private final long producerId;
+    private final short producerEpoch;
+    private final boolean transactional;
     private final ByteBuffer rest;
     private final List<HeldMessage> delayed;
     private final HeldMessages.@Nullable Once once;
@@ -48,6 +54,9 @@ public final class DelayedBatch {
             List<HeldMessage> delayed) {
         this.topic = topic;
         this.partition = partition;
+        this.producerId = batch.producerId();
+        this.producerEpoch = batch.producerEpoch();
+        this.transactional = batch.isTransactional();
         this.rest = rest;
         this.delayed = delayed;
         this.once =
@@ -62,7 +71,7 @@ public final class DelayedBatch {
      * Splits a batch that was judged by {@code rules}; moves nothing.
      *
      * @return null if none of its records is delayed
-     * @throws RefusedException a header cannot be read, or the batch is of a transaction
+     * @throws RefusedException a header cannot be read, or there are too many
      */
     public static @Nullable DelayedBatch split(
             ByteBuffer bytes, RecordRules rules, Topic topic, int partition, long nowMillis) {
@@ -71,6 +80,14 @@ public final class DelayedBatch {
             return null;
         }
         RecordBatch batch = MemoryRecords.readableRecords(bytes.slice()).firstBatch();
+        if (BatchHeader.recordCount(bytes, bytes.position()) + rules.delays().headers()
+                > MOST_RECORDS_AND_HEADERS) {
+            throw new RefusedException(
+                    Reason.TOO_LARGE,
+                    "a batch with delays has at most "
+                            + MOST_RECORDS_AND_HEADERS
+                            + " records and headers together");
+        }
         List<Record> prompt = new ArrayList<>();
         List<HeldMessage> delayed = new ArrayList<>();
         for (Record record : batch) {
@@ -83,14 +100,6 @@ public final class DelayedBatch {
         }
         if (delayed.isEmpty()) {
             return null;
-        }
-        if (batch.isTransactional()) {
-            throw new RefusedException(
-                    Reason.UNSUPPORTED,
-                    "a record of a transaction cannot be delayed; header "
-                            + DelayHeaders.DELAY
-                            + "=0 passes over a topic's "
-                            + HeldMessages.DELAY_CONFIG);
         }
         ByteBuffer rest = prompt.isEmpty() ? emptied(batch, nowMillis) : with(batch, prompt);
         return new DelayedBatch(topic, partition, batch, rest, delayed);
@@ -124,7 +133,7 @@ public final class DelayedBatch {
                 RecordBatch.NO_PARTITION_LEADER_EPOCH,
                 TimestampType.CREATE_TIME,
                 nowMillis,
-                false,
+                batch.isTransactional(),
                 false);
         return bytes.flip();
     }
@@ -140,7 +149,9 @@ public final class DelayedBatch {
                         RecordBatch.NO_TIMESTAMP,
                         batch.producerId(),
                         batch.producerEpoch(),
-                        batch.baseSequence());
+                        batch.baseSequence(),
+                        batch.isTransactional(),
+                        RecordBatch.NO_PARTITION_LEADER_EPOCH);
         for (Record it : records) {
             builder.appendWithOffset(
                     it.offset() - batch.baseOffset(),
@@ -158,8 +169,46 @@ public final class DelayedBatch {
         return rest;
     }
 
-    /** Once the rest has its place, also as a duplicate: completes when the others are durable. */
-    public CompletionStage<?> holdIn(HeldMessages held) {
+    /** Whether the delayed records have to wait for a commit, too. */
+    public boolean transactional() {
+        return transactional;
+    }
+
+    /**
+     * Holds the delayed records of a batch that is not transactional, once the rest has its place,
+     * also as a duplicate. Completes when they are durable.
+     */
+    public CompletionStage<Long> holdIn(HeldMessages held) {
         return held.hold(OWNER, topic, partition, delayed, once);
+    }
+
+    /** Where it was sent. */
+    public Topic topic() {
+        return topic;
+    }
+
+    /** The index in {@link #topic}. */
+    public int partition() {
+        return partition;
+    }
+
+    /** As in the batch's header. */
+    public long producerId() {
+        return producerId;
+    }
+
+    /** As in the batch's header. */
+    public short producerEpoch() {
+        return producerEpoch;
+    }
+
+    /** In their order, each with its due time. */
+    public List<HeldMessage> delayed() {
+        return delayed;
+    }
+
+    /** The same for a batch that is sent again; null unless its producer is idempotent. */
+    public HeldMessages.@Nullable Once once() {
+        return once;
     }
 }

@@ -75,6 +75,7 @@ final class RecordStream {
         if (headers < 0) {
             return ProducedBatch.invalid("record " + index + " with " + headers + " headers");
         }
+        rules.delays().count(headers);
         for (int i = 0; i < headers; i++) {
             int name = varint();
             if (DelayHeaders.candidate(name) && read + name <= end) {

@@ -62,6 +62,7 @@ final class RecordStructure {
         if (headers < 0) {
             return ProducedBatch.invalid("record " + index + " with " + headers + " headers");
         }
+        rules.delays().count(headers);
         for (int i = 0; i < headers; i++) {
             int name = varint(in);
             skip(in, name, false);

@@ -5,20 +5,18 @@ package io.mortise.protocol.kafka.handler;
 import io.mortise.protocol.kafka.coordinator.GroupClient;
 import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
 import io.mortise.protocol.kafka.coordinator.Groups;
-import io.mortise.protocol.kafka.session.Identity;
-import io.mortise.spi.security.ResourceType;
 
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
-import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignment;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
-import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Groups of KIP-848. */
 public final class ConsumerGroupDescribeHandler
@@ -39,35 +37,34 @@ public final class ConsumerGroupDescribeHandler
     }
 
     @Override
-    DescribedGroup shown(
-            Identity client, ConsumerGroupDescribeRequestData asked, DescribedGroup group) {
-        for (Member member : group.members()) {
-            if (!maySee(client, member.assignment())
-                    || !maySee(client, member.targetAssignment())) {
-                return failed(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED)
-                        .setErrorMessage(
-                                "a member of the group reads a topic that the client may not"
-                                        + " describe");
-            }
-        }
-        return asked.includeAuthorizedOperations()
-                ? group.setAuthorizedOperations(
-                        Access.operations(client, ResourceType.GROUP, group.groupId()))
-                : group;
-    }
-
-    private static boolean maySee(Identity client, Assignment assignment) {
-        for (TopicPartitions topic : assignment.topicPartitions()) {
-            if (!Access.seesTopic(client, topic.topicName())) {
-                return false;
-            }
-        }
-        return true;
+    boolean asksForOperations(ConsumerGroupDescribeRequestData asked) {
+        return asked.includeAuthorizedOperations();
     }
 
     @Override
-    DescribedGroup failed(String groupId, Errors error) {
-        return new DescribedGroup().setGroupId(groupId).setErrorCode(error.code());
+    String id(DescribedGroup group) {
+        return group.groupId();
+    }
+
+    @Override
+    Stream<String> topics(DescribedGroup group) {
+        return group.members().stream()
+                .flatMap(it -> Stream.of(it.assignment(), it.targetAssignment()))
+                .flatMap(it -> it.topicPartitions().stream())
+                .map(TopicPartitions::topicName);
+    }
+
+    @Override
+    DescribedGroup withOperations(DescribedGroup group, int operations) {
+        return group.setAuthorizedOperations(operations);
+    }
+
+    @Override
+    DescribedGroup failed(String groupId, Errors error, @Nullable String message) {
+        return new DescribedGroup()
+                .setGroupId(groupId)
+                .setErrorCode(error.code())
+                .setErrorMessage(message);
     }
 
     @Override

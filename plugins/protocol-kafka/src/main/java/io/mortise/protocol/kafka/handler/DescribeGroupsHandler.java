@@ -5,17 +5,17 @@ package io.mortise.protocol.kafka.handler;
 import io.mortise.protocol.kafka.coordinator.GroupClient;
 import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
 import io.mortise.protocol.kafka.coordinator.Groups;
-import io.mortise.protocol.kafka.session.Identity;
-import io.mortise.spi.security.ResourceType;
 
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Classic groups. */
 public final class DescribeGroupsHandler
@@ -36,16 +36,31 @@ public final class DescribeGroupsHandler
     }
 
     @Override
-    DescribedGroup shown(Identity client, DescribeGroupsRequestData asked, DescribedGroup group) {
-        return asked.includeAuthorizedOperations()
-                ? group.setAuthorizedOperations(
-                        Access.operations(client, ResourceType.GROUP, group.groupId()))
-                : group;
+    boolean asksForOperations(DescribeGroupsRequestData asked) {
+        return asked.includeAuthorizedOperations();
     }
 
     @Override
-    DescribedGroup failed(String groupId, Errors error) {
-        return new DescribedGroup().setGroupId(groupId).setErrorCode(error.code());
+    String id(DescribedGroup group) {
+        return group.groupId();
+    }
+
+    @Override
+    Stream<String> topics(DescribedGroup group) {
+        return Stream.empty(); // assignments are opaque
+    }
+
+    @Override
+    DescribedGroup withOperations(DescribedGroup group, int operations) {
+        return group.setAuthorizedOperations(operations);
+    }
+
+    @Override
+    DescribedGroup failed(String groupId, Errors error, @Nullable String message) {
+        return new DescribedGroup()
+                .setGroupId(groupId)
+                .setErrorCode(error.code())
+                .setErrorMessage(message);
     }
 
     @Override

@@ -7,13 +7,16 @@ import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
 import io.mortise.protocol.kafka.coordinator.Groups;
 import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.protocol.kafka.session.Request;
+import io.mortise.spi.security.ResourceType;
 
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Describes groups of one kind: those that the client may not see are refused one by one.
@@ -30,10 +33,16 @@ abstract class GroupDescriptionHandler<Q extends ApiMessage, D> extends GroupHan
     abstract CompletableFuture<List<D>> describe(
             Groups groups, GroupClient client, List<String> groupIds);
 
-    /** What the client may see of a group, with its operations if it asks for them. */
-    abstract D shown(Identity client, Q asked, D described);
+    abstract boolean asksForOperations(Q asked);
 
-    abstract D failed(String groupId, Errors error);
+    abstract String id(D group);
+
+    /** The topics that a description names: the client has to be allowed to see them all. */
+    abstract Stream<String> topics(D group);
+
+    abstract D withOperations(D group, int operations);
+
+    abstract D failed(String groupId, Errors error, @Nullable String message);
 
     abstract ApiMessage response(List<D> described);
 
@@ -46,7 +55,7 @@ abstract class GroupDescriptionHandler<Q extends ApiMessage, D> extends GroupHan
             if (Access.describeGroup(client, id)) {
                 allowed.add(id);
             } else {
-                answers.add(failed(id, Errors.GROUP_AUTHORIZATION_FAILED));
+                answers.add(failed(id, Errors.GROUP_AUTHORIZATION_FAILED, null));
             }
         }
         respond(
@@ -61,11 +70,23 @@ abstract class GroupDescriptionHandler<Q extends ApiMessage, D> extends GroupHan
                                 }));
     }
 
+    private D shown(Identity client, Q asked, D group) {
+        if (!topics(group).allMatch(it -> Access.seesTopic(client, it))) {
+            return failed(
+                    id(group),
+                    Errors.TOPIC_AUTHORIZATION_FAILED,
+                    "the group uses a topic that the client may not describe");
+        }
+        return asksForOperations(asked)
+                ? withOperations(group, Access.operations(client, ResourceType.GROUP, id(group)))
+                : group;
+    }
+
     @Override
     final ApiMessage failed(Request<Q> request, Errors error) {
         List<D> answers = new ArrayList<>();
         for (String id : groupIds(request.message())) {
-            answers.add(failed(id, error));
+            answers.add(failed(id, error, null));
         }
         return response(answers);
     }

@@ -5,8 +5,6 @@ package io.mortise.protocol.kafka.handler;
 import io.mortise.protocol.kafka.coordinator.GroupClient;
 import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
 import io.mortise.protocol.kafka.coordinator.Groups;
-import io.mortise.protocol.kafka.session.Identity;
-import io.mortise.spi.security.ResourceType;
 
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
@@ -14,6 +12,7 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Describe
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInfo;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,19 +37,17 @@ final class StreamsGroupDescribeHandler
     }
 
     @Override
-    DescribedGroup shown(
-            Identity client, StreamsGroupDescribeRequestData asked, DescribedGroup group) {
-        if (!topics(group).allMatch(it -> Access.seesTopic(client, it))) {
-            return failed(group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED)
-                    .setErrorMessage("the group uses a topic that the client may not describe");
-        }
-        return asked.includeAuthorizedOperations()
-                ? group.setAuthorizedOperations(
-                        Access.operations(client, ResourceType.GROUP, group.groupId()))
-                : group;
+    boolean asksForOperations(StreamsGroupDescribeRequestData asked) {
+        return asked.includeAuthorizedOperations();
     }
 
-    private static Stream<String> topics(DescribedGroup group) {
+    @Override
+    String id(DescribedGroup group) {
+        return group.groupId();
+    }
+
+    @Override
+    Stream<String> topics(DescribedGroup group) {
         if (group.topology() == null || group.topology().subtopologies() == null) {
             return Stream.empty();
         }
@@ -66,8 +63,16 @@ final class StreamsGroupDescribeHandler
     }
 
     @Override
-    DescribedGroup failed(String groupId, Errors error) {
-        return new DescribedGroup().setGroupId(groupId).setErrorCode(error.code());
+    DescribedGroup withOperations(DescribedGroup group, int operations) {
+        return group.setAuthorizedOperations(operations);
+    }
+
+    @Override
+    DescribedGroup failed(String groupId, Errors error, @Nullable String message) {
+        return new DescribedGroup()
+                .setGroupId(groupId)
+                .setErrorCode(error.code())
+                .setErrorMessage(message);
     }
 
     @Override

@@ -141,6 +141,29 @@ class ShareSessionsTest {
     }
 
     @Test
+    void aPartitionThatIsNamedTwiceHasAllItsAcknowledgementsSettled() throws Exception {
+        try (Wire wire = connect("twice")) {
+            wire.acquire(0);
+            var request = wire.fetch(1).setMaxRecords(0);
+            for (int offset = 0; offset < 2; offset++) {
+                var range =
+                        new ShareFetchRequestData.AcknowledgementBatch()
+                                .setFirstOffset(offset)
+                                .setLastOffset(offset)
+                                .setAcknowledgeTypes(List.of(ACCEPT));
+                request.topics()
+                        .find(wire.topic)
+                        .partitions()
+                        .add(
+                                new ShareFetchRequestData.FetchPartition()
+                                        .setAcknowledgementBatches(List.of(range)));
+            }
+            assertThat(wire.partition(request).acknowledgeErrorCode()).isZero();
+            assertThat(clients.standing("twice")).containsExactly("twice-0 at 2 lag 1");
+        }
+    }
+
+    @Test
     void membersTogetherHaveNoMoreRecordsThanMayBeLocked() throws Exception {
         try (Wire first = connect("locks");
                 Wire second = new Wire("locks", first.topic)) {

@@ -18,8 +18,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -32,27 +30,24 @@ final class ShareAcknowledgeHandler extends ShareSessionHandler<ShareAcknowledge
 
     @Override
     Call call(ShareAcknowledgeRequestData asked) {
-        Map<PartitionId, List<Acknowledgement>> all = new LinkedHashMap<>();
+        var call =
+                new Call(
+                        asked.groupId(),
+                        asked.memberId(),
+                        asked.shareSessionEpoch(),
+                        asked.isRenewAck());
         for (var topic : asked.topics()) {
             for (var partition : topic.partitions()) {
-                all.put(
-                        new PartitionId(topic.topicId(), partition.partitionIndex()),
-                        partition.acknowledgementBatches().stream()
-                                .map(
-                                        it ->
-                                                new Acknowledgement(
-                                                        it.firstOffset(),
-                                                        it.lastOffset(),
-                                                        it.acknowledgeTypes()))
-                                .toList());
+                // A partition is answered although it has none.
+                var all = call.of(topic.topicId(), partition.partitionIndex());
+                for (var it : partition.acknowledgementBatches()) {
+                    all.add(
+                            new Acknowledgement(
+                                    it.firstOffset(), it.lastOffset(), it.acknowledgeTypes()));
+                }
             }
         }
-        return new Call(
-                asked.groupId(),
-                asked.memberId(),
-                asked.shareSessionEpoch(),
-                asked.isRenewAck(),
-                all);
+        return call;
     }
 
     @Override

@@ -16,8 +16,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -32,29 +30,25 @@ final class ShareFetchHandler extends ShareSessionHandler<ShareFetchRequestData>
 
     @Override
     Call call(ShareFetchRequestData asked) {
-        Map<PartitionId, List<Acknowledgement>> all = new LinkedHashMap<>();
+        var call =
+                new Call(
+                        asked.groupId(),
+                        asked.memberId(),
+                        asked.shareSessionEpoch(),
+                        asked.isRenewAck());
         for (var topic : asked.topics()) {
             for (var partition : topic.partitions()) {
-                if (!partition.acknowledgementBatches().isEmpty()) {
-                    all.put(
-                            new PartitionId(topic.topicId(), partition.partitionIndex()),
-                            partition.acknowledgementBatches().stream()
-                                    .map(
-                                            it ->
-                                                    new Acknowledgement(
-                                                            it.firstOffset(),
-                                                            it.lastOffset(),
-                                                            it.acknowledgeTypes()))
-                                    .toList());
+                for (var it : partition.acknowledgementBatches()) {
+                    call.of(topic.topicId(), partition.partitionIndex())
+                            .add(
+                                    new Acknowledgement(
+                                            it.firstOffset(),
+                                            it.lastOffset(),
+                                            it.acknowledgeTypes()));
                 }
             }
         }
-        return new Call(
-                asked.groupId(),
-                asked.memberId(),
-                asked.shareSessionEpoch(),
-                asked.isRenewAck(),
-                all);
+        return call;
     }
 
     @Override

@@ -14,11 +14,14 @@ import io.mortise.protocol.kafka.share.ShareSession;
 import io.mortise.protocol.kafka.share.ShareSessions;
 import io.mortise.spi.security.Operation;
 
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -48,7 +51,18 @@ abstract class ShareSessionHandler<Q extends ApiMessage> extends GroupHandler<Q>
             @Nullable String member,
             int epoch,
             boolean renewing,
-            Map<PartitionId, List<Acknowledgement>> acknowledgements) {}
+            Map<PartitionId, List<Acknowledgement>> acknowledgements) {
+        /** Without acknowledgements so far. */
+        Call(@Nullable String group, @Nullable String member, int epoch, boolean renewing) {
+            this(group, member, epoch, renewing, new LinkedHashMap<>());
+        }
+
+        /** Those of a partition so far; a request may name it more than once. */
+        List<Acknowledgement> of(Uuid topicId, int partition) {
+            return acknowledgements.computeIfAbsent(
+                    new PartitionId(topicId, partition), _ -> new ArrayList<>());
+        }
+    }
 
     abstract Call call(Q asked);
 

@@ -208,6 +208,19 @@ final class TransactionRules {
         return next == null ? WITHOUT_IDS : new Decision(next, AFTER_THE_END.outcome());
     }
 
+    /** As {@link #abort}, but a transaction that began after {@code seen} is left alone. */
+    Decision abortIfStill(@Nullable TxnTransitMetadata state, TxnTransitMetadata seen) {
+        if (state == null || !ongoing(state)) {
+            return abort(state);
+        }
+        boolean same =
+                ongoing(seen)
+                        && state.producerId() == seen.producerId()
+                        && state.producerEpoch() == seen.producerEpoch()
+                        && state.txnStartTimestamp() == seen.txnStartTimestamp();
+        return same ? abort(state) : keep(state);
+    }
+
     private Decision prepare(TxnTransitMetadata state, boolean commit, TransactionVersion version) {
         boolean rotates =
                 version.supportsEpochBump()

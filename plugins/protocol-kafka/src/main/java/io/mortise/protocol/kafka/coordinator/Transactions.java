@@ -326,9 +326,13 @@ public final class Transactions implements AutoCloseable {
                         known ->
                                 known.isEmpty()
                                         ? abortHanging(partition, name, producerId)
-                                        : decide(known.keySet().iterator().next(), rules::abort)
-                                                .thenApply(Outcome::error))
+                                        : abortKnown(known.entrySet().iterator().next()))
                 .exceptionally(Transactions::errorOf);
+    }
+
+    private CompletableFuture<Errors> abortKnown(Map.Entry<String, TxnTransitMetadata> seen) {
+        return decide(seen.getKey(), state -> rules.abortIfStill(state, seen.getValue()))
+                .thenApply(Outcome::error);
     }
 
     private CompletableFuture<Errors> abortHanging(

@@ -22,6 +22,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -89,6 +91,54 @@ class TransactionsTest {
         assertThat(clients.committed("right")).containsExactly("c1", "c3", "c5");
         assertThat(clients.stableOffset("together", input)).isEqualTo(5);
         assertThat(clients.describe("together").producerEpoch()).as("one for each").isEqualTo(6);
+    }
+
+    /** Version 2 once refused to commit a transaction without records (KAFKA-18401). */
+    @Test
+    void aTransactionNeedsNoRecords() throws Exception {
+        clients.create("none", 1);
+        var input = new TopicPartition("none", 0);
+        try (var producer = clients.transactional("none")) {
+            producer.beginTransaction();
+            producer.commitTransaction();
+            producer.beginTransaction();
+            producer.abortTransaction();
+            producer.beginTransaction();
+            clients.sendOffset(producer, "none", input, 3);
+            producer.commitTransaction();
+            producer.beginTransaction();
+            producer.commitTransaction();
+        }
+        assertThat(clients.stableOffset("none", input)).isEqualTo(3);
+    }
+
+    @Test
+    void aReaderThatWaitsAtTheEndGetsNoAbortedRecord() throws Exception {
+        clients.create("live", 1);
+        List<String> seen = new ArrayList<>();
+        try (var producer =
+                        clients.producer(
+                                Map.of("transactional.id", "live", "compression.type", "lz4"));
+                var reader = clients.reader("live", new StringDeserializer(), Map.of())) {
+            Callable<Boolean> poll =
+                    () -> {
+                        reader.poll(Duration.ofMillis(20)).forEach(it -> seen.add(it.value()));
+                        return !seen.isEmpty();
+                    };
+            producer.initTransactions();
+            for (int i = 0; i < 5; i++) {
+                producer.beginTransaction();
+                send(producer, "live", 0, "aborted");
+                poll.call();
+                producer.abortTransaction();
+            }
+            producer.beginTransaction();
+            send(producer, "live", 0, "committed");
+            producer.commitTransaction();
+            await("a record comes", poll);
+        }
+        assertThat(seen).containsExactly("committed");
+        assertThat(said(kcat("live", "-C", "-e", "-q"))).isEqualTo("committed\n");
     }
 
     @Test
@@ -274,7 +324,7 @@ class TransactionsTest {
     @Test
     void librdkafkaCommitsAndReadsWhatIsCommitted() throws Exception {
         clients.create("kcat", 1);
-        Process killed = kcat("-P", "-X", "transactional.id=kcat");
+        Process killed = kcat("kcat", "-P", "-X", "transactional.id=kcat");
         try {
             killed.getOutputStream()
                     .write(
@@ -288,20 +338,19 @@ class TransactionsTest {
         } finally {
             killed.destroyForcibly().waitFor();
         }
-        Process successor = kcat("-P", "-X", "transactional.id=kcat");
+        Process successor = kcat("kcat", "-P", "-X", "transactional.id=kcat");
         try (var input = successor.getOutputStream()) {
             input.write("one\ntwo\n".getBytes(UTF_8));
         }
         assertThat(said(successor)).contains("Transaction successfully committed");
         assertThat(clients.committed("kcat")).containsExactly("one", "two");
-        assertThat(said(kcat("-C", "-e", "-q", "-X", "isolation.level=read_committed")))
+        assertThat(said(kcat("kcat", "-C", "-e", "-q", "-X", "isolation.level=read_committed")))
                 .isEqualTo("one\ntwo\n");
     }
 
-    private Process kcat(String... words) throws IOException {
+    private Process kcat(String topic, String... words) throws IOException {
         List<String> line =
-                new ArrayList<>(
-                        List.of("kcat", "-b", clients.bootstrap, "-t", "kcat", "-m", "120"));
+                new ArrayList<>(List.of("kcat", "-b", clients.bootstrap, "-t", topic, "-m", "120"));
         line.addAll(List.of(words));
         return new ProcessBuilder(line).redirectErrorStream(true).start();
     }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 
 /** Kafka's tools for share groups and streams groups, and a Streams application of KIP-1071. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -57,7 +59,7 @@ class ShareAndStreamsToolsTest {
         broker.close();
     }
 
-    private String consume(int records) {
+    private static String consume(ShareClients clients, int records) {
         Exit.setShutdownHookAdder((_, _) -> {});
         try {
             return new AdminTool(ConsoleShareConsumer::main, clients.bootstrap)
@@ -76,7 +78,7 @@ class ShareAndStreamsToolsTest {
         var tool = new AdminTool(ShareGroupCommand::main, clients.bootstrap);
         clients.prepare("jobs", 1);
         clients.produce("jobs", 0, 3);
-        assertThat(consume(3)).contains("Offset:0 Delivery:1 0", "Offset:2 Delivery:1 2");
+        assertThat(consume(clients, 3)).contains("Offset:0 Delivery:1 0", "Offset:2 Delivery:1 2");
         clients.produce("jobs", 3, 5);
         assertThat(tool.run("--list --state")).contains("jobs Empty");
         assertThat(tool.run("--describe --group jobs")).contains("jobs jobs 0 3 2");
@@ -91,10 +93,28 @@ class ShareAndStreamsToolsTest {
         assertThat(tool.run("--delete-offsets --group jobs --topic jobs"))
                 .contains("jobs Successful");
         assertThat(clients.standing("jobs")).isEmpty();
-        assertThat(consume(5)).contains("Offset:0 Delivery:1 0");
+        assertThat(consume(clients, 5)).contains("Offset:0 Delivery:1 0");
         assertThat(tool.run("--delete --group jobs")).contains("was successful");
         assertThat(tool.run("--list")).doesNotContain("jobs");
-        assertThat(consume(5)).as("a new group of that name").contains("Offset:0 Delivery:1 0");
+        assertThat(consume(clients, 5))
+                .as("a new group of that name")
+                .contains("Offset:0 Delivery:1 0");
+    }
+
+    /** Deep, because members wait for heartbeats of 5 s. */
+    @Test
+    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    void aBrokerAndAGroupWithoutSettingsServeTheConsoleConsumer(@TempDir Path data)
+            throws Exception {
+        try (var plain = new KafkaBroker(data);
+                var its = new ShareClients(plain.broker().port("kafka"))) {
+            its.admin.createTopics(List.of(new NewTopic("jobs", 1, (short) 1))).all().get();
+            its.produce("jobs", 0, 1);
+            var consumed = CompletableFuture.supplyAsync(() -> consume(its, 2));
+            its.awaitStanding("jobs", "jobs-0 at 1 lag 0");
+            its.produce("jobs", 1, 3);
+            assertThat(consumed.get()).contains("Offset:1 Delivery:1 1", "Offset:2 Delivery:1 2");
+        }
     }
 
     @Test

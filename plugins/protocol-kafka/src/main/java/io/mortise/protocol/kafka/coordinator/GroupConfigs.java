@@ -196,7 +196,9 @@ public final class GroupConfigs implements AutoCloseable {
         String isolation = normalised.get(ISOLATION.name());
         if (isolation != null && !isolation.equals(ISOLATION.defaultValue())) {
             throw new ConfigException(
-                    ISOLATION.name(), isolation, "share groups read committed records only");
+                    ISOLATION.name(),
+                    isolation,
+                    "share groups read committed records only; leave it unset");
         }
         return normalised;
     }

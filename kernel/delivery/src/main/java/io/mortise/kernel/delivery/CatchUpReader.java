@@ -287,6 +287,7 @@ public final class CatchUpReader implements LogCursor.Reader {
 
     private boolean show(FetchedBatches batches) {
         LogPosition before = position();
+        long readFrom = order.next();
         try (batches) {
             limit = feed.committed();
             lookingAhead = false;
@@ -297,7 +298,8 @@ public final class CatchUpReader implements LogCursor.Reader {
             } while (!lookingAhead && order.walked(batches, end));
             postings().looked(looked);
         }
-        return !position().equals(before);
+        // Who began in the middle of a transaction keeps its position when it finds the marker.
+        return !position().equals(before) || order.next() != readFrom;
     }
 
     private long walk(FetchedBatches batches) {

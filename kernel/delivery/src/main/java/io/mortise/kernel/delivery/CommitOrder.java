@@ -148,12 +148,11 @@ final class CommitOrder {
             return Verdict.PASS;
         }
         long first = TransactionMarker.firstOffset(bytes, index);
-        // Where the marker does not say, the transaction is what was passed over.
-        met =
-                new Commit(
-                        base,
-                        producerId,
-                        first == TransactionMarker.NO_FIRST_OFFSET ? passedFrom : first);
+        if (first == TransactionMarker.NO_FIRST_OFFSET) {
+            // Where the marker does not say, it is the rest of what was begun or passed over.
+            first = inTransaction() && base == offset ? within : passedFrom;
+        }
+        met = new Commit(base, producerId, first);
         return Verdict.STOP;
     }
 

@@ -115,6 +115,11 @@ final class CatchUpWorld {
 
     /** A subscriber that was away since {@code from}. */
     Sleeper wake(long from, List<String> filters) {
+        return wake(LogPosition.at(from), filters);
+    }
+
+    /** The same from anywhere. */
+    Sleeper wake(LogPosition from, List<String> filters) {
         Sleeper sleeper = new Sleeper(filters);
         sleeper.begin(from);
         return sleeper;
@@ -133,12 +138,12 @@ final class CatchUpWorld {
             this.filters = filters;
         }
 
-        void begin(long from) {
+        void begin(LogPosition from) {
             home.join(this);
             filters.forEach(this::subscribe);
             List<Feed> feeds = new ArrayList<>();
             home.feeds().addMatching(new AddressFilter("t/#"), feeds);
-            reader = new CatchUpReader(this, feeds.getFirst(), LogPosition.at(from), 0);
+            reader = new CatchUpReader(this, feeds.getFirst(), from, 0);
             goOn();
         }
 

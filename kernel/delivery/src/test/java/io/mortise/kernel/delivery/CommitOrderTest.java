@@ -126,6 +126,23 @@ class CommitOrderTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whoComesBackInTheMiddleOfATransactionGetsTheRestThoughNothingElseHappens(boolean cold) {
+        add(1, "k", 2);
+        add(1, "k", 1);
+        finish(1, true);
+        plain("k");
+        world.run(100);
+        log.cold = cold;
+
+        Sleeper sleeper = world.wake(new LogPosition(3, 1), List.of("t/#"));
+        world.run(1_000);
+
+        assertThat(sleeper.got).containsExactly("1 v", "2 v", "4 k 0");
+        assertThat(sleeper.done()).isTrue();
+    }
+
     @Test
     void rangesAreBoundedAndCoverEveryBatch() {
         var random = new Random(1);
@@ -180,5 +197,9 @@ class CommitOrderTest {
         world.run(100);
 
         assertThat(reads(1, "#").got).containsExactly("1 v", "2 v");
+
+        Sleeper inTheMiddle = world.wake(new LogPosition(3, 2), List.of("t/#"));
+        world.run(1_000);
+        assertThat(inTheMiddle.got).containsExactly("2 v");
     }
 }

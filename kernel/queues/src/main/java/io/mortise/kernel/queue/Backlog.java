@@ -30,7 +30,7 @@ final class Backlog {
     Backlog(QueueReader queue, PartitionKey key, Place from) {
         this.queue = queue;
         this.key = key;
-        this.progress = new Progress(queue, from);
+        this.progress = new Progress(queue, from, queue.start(key));
         this.active = new ActiveMessages(this, from);
         if (!from.dead().isEmpty()) {
             dead = new DeadLetters(this, from.dead());
@@ -104,6 +104,10 @@ final class Backlog {
             }
         }
         active.inFlight().cut(end);
+        if (progress.beforeStart(end)) {
+            queue.startAt(key, end);
+            queue.lane().execute(queue.notes()::again);
+        }
         return progress.cut(end);
     }
 

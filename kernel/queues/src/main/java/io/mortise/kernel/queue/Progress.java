@@ -32,8 +32,9 @@ final class Progress {
     /** Nothing below is the queue's, though its feed may still offer it. */
     private long first;
 
-    Progress(QueueReader queue, Place from) {
+    Progress(QueueReader queue, Place from, long first) {
         this.queue = queue;
+        this.first = first;
         this.looked = from.looked;
         this.within = from.within;
         this.doneBefore = from.done();
@@ -64,6 +65,11 @@ final class Progress {
         follow(opened, offset);
     }
 
+    /** Where it was told to begin; 0 if it never was. */
+    long first() {
+        return first;
+    }
+
     /** Whether an offset lies below where it was told to begin. */
     boolean beforeStart(long offset) {
         return offset < first;
@@ -77,6 +83,7 @@ final class Progress {
     /** The log was cut at {@code end}; returns where it reads on. */
     long cut(long end) {
         doneBefore.remove(end, Long.MAX_VALUE);
+        first = Math.min(first, end);
         within = looked < end ? within : LogPosition.OUTSIDE;
         return Math.min(looked, end);
     }

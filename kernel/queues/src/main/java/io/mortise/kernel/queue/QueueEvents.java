@@ -83,6 +83,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
     static ByteBuf state(
             QueueSpec spec,
             @Nullable QueueSource source,
+            Map<Integer, Long> starts,
             Collection<String> filters,
             Backlogs backlogs) {
         ByteBuf out = Unpooled.buffer().writeByte(STATE).writeLong(0).writeInt(0);
@@ -94,6 +95,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         backlogs.noteResting((partition, looked) -> writeIdle(out, partition, looked));
         if (source != null) {
             writePartition(out, new PartitionKey(source.topic(), source.partition()));
+            starts.forEach((index, offset) -> out.writeInt(index).writeLong(offset));
         }
         return out;
     }
@@ -351,6 +353,10 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         if (in.isReadable()) {
             PartitionKey source = readPartition(in);
             queue.source = new QueueSource(source.topic(), source.index());
+            queue.starts = new HashMap<>(2);
+            while (in.isReadable()) {
+                queue.starts.put(in.readInt(), in.readLong());
+            }
         }
         return queue;
     }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -54,6 +55,9 @@ final class QueueReader implements CatchUpReader.Taker {
     private volatile QueueSpec spec;
     private @Nullable Intake intake;
     private boolean ended;
+
+    /** Of a queue over a topic: below which offsets nothing is its, by partition. */
+    private Map<Integer, Long> starts = Map.of();
 
     QueueReader(String key, QueueSpec spec, @Nullable QueueSource source, QueueLane lane) {
         this.source = source;
@@ -181,14 +185,14 @@ final class QueueReader implements CatchUpReader.Taker {
      * The same for a queue over a topic.
      *
      * @param everything matches every address of the topic
-     * @param starts the first offset of each partition, by index
+     * @param wanted the first offset of each partition, by index
      */
-    void begin(AddressFilter everything, Map<Integer, Long> starts, QueueNotes.Confirmation then) {
+    void begin(AddressFilter everything, Map<Integer, Long> wanted, QueueNotes.Confirmation then) {
         join();
         filters.resume(List.of(everything.text()));
         for (Feed feed : filters.feeds()) {
             if (reads(feed.key())) {
-                seek(feed, starts.getOrDefault(feed.key().index(), TopicQueue.EARLIEST));
+                seek(feed, wanted.getOrDefault(feed.key().index(), TopicQueue.EARLIEST));
             }
         }
         notes.begin(then);
@@ -199,8 +203,21 @@ final class QueueReader implements CatchUpReader.Taker {
         Partition log = feed.partition();
         long end = offset == TopicQueue.LATEST ? log.lastStableOffset() : log.highWatermark();
         Backlog backlog = backlog(feed.key());
-        backlog.seek(feed, Math.max(log.logStartOffset(), Math.min(offset, end)));
+        long start = Math.max(log.logStartOffset(), Math.min(offset, end));
+        startAt(feed.key(), start);
+        backlog.seek(feed, start);
         goOn(backlog);
+    }
+
+    /** Nothing below is its, though a transaction may commit it later. */
+    long start(PartitionKey partition) {
+        return starts.getOrDefault(partition.index(), 0L);
+    }
+
+    /** Only the whole {@link #state} tells it. */
+    void startAt(PartitionKey partition, long offset) {
+        starts = starts.isEmpty() ? new HashMap<>(2) : starts;
+        starts.put(partition.index(), offset);
     }
 
     /** Whether a partition's messages may be its. */
@@ -217,6 +234,7 @@ final class QueueReader implements CatchUpReader.Taker {
     /** Goes on where an earlier process was. */
     void resume(StoredQueue stored) {
         notes.resume();
+        starts = stored.starts;
         stored.places.forEach(this::resume);
         join();
         if (retains()) {
@@ -469,7 +487,7 @@ final class QueueReader implements CatchUpReader.Taker {
 
     /** Everything that is to outlive the process. */
     ByteBuf state() {
-        return QueueEvents.state(spec, source, filters.grownTexts(), backlogs);
+        return QueueEvents.state(spec, source, starts, filters.grownTexts(), backlogs);
     }
 
     /** Has a start look at less, and forgets topics that are gone. */

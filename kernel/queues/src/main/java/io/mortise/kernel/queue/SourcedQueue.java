@@ -96,7 +96,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
         }
         unread = Math.min(unread, end);
         long open = log.lastStableOffset(); // a transaction there is still to come
-        long toCome = backlog.progress().beforeStart(open) ? unread : Math.min(open, unread);
+        long toCome = Math.min(Math.max(open, backlog.progress().first()), unread);
         return new Position(
                 log.index(),
                 first < 0 ? toCome : Math.min(first, toCome),
@@ -112,6 +112,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
                     for (Feed feed : feeds()) {
                         if (feed.key().index() == partition) {
                             reader().seek(feed, offset);
+                            reader().notes().again();
                             reader().notes().whenDurable(it -> complete(reply, null, it));
                             return;
                         }

@@ -116,6 +116,9 @@ final class StoredQueue {
     /** Null: it is no queue over a topic. */
     @Nullable QueueSource source;
 
+    /** Where such a queue was told to begin, by partition. */
+    Map<Integer, Long> starts = Map.of();
+
     final Set<String> filters = new LinkedHashSet<>();
     final Map<PartitionKey, Place> places = new HashMap<>();
 

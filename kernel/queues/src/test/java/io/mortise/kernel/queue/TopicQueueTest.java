@@ -2,11 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.queue;
 
+import static io.mortise.kernel.delivery.TransactionWriter.end;
+import static io.mortise.kernel.delivery.TransactionWriter.write;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.kernel.delivery.MemoryPartition;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSource;
@@ -15,6 +20,8 @@ import io.mortise.spi.queue.TopicQueue;
 import io.mortise.spi.queue.TopicQueue.Position;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -111,6 +118,38 @@ class TopicQueueTest {
         world.crash();
         world.published("t/a", "3");
         assertThat(consumed(find("q")).payloads()).containsExactly("3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rests", "crashes"})
+    void ofATransactionThatIsOpenAtItsStartItGetsNothingBelow(String meanwhile) {
+        Topic topic = world.topics.add("t", 1);
+        Partition log = Objects.requireNonNull(topic.partition(0));
+        write(log, 1, "k", "0", "1", "2");
+        world.run(100);
+        world.await(declare(topic, TopicQueue.EARLIEST).seek(0, 2, world.loop));
+        world.run(30_000);
+        if (meanwhile.equals("crashes")) {
+            world.crash();
+        }
+        assertThat(positions(find("q"))).extracting(Position::firstUnsettled).containsExactly(2L);
+
+        end(log, 1, true);
+
+        assertThat(consumed(find("q")).payloads()).containsExactly("2");
+    }
+
+    @Test
+    void itsStartGoesBackWithALogThatLosesItsEnd() {
+        MemoryPartition log = world.topics.add("t", 1).partitions().getFirst();
+        world.published("t/a", "0", "1", "2");
+        declare(log.topic(), TopicQueue.LATEST);
+        log.loseEnd(1);
+        world.crash();
+        world.published("t/a", "new 1", "new 2", "new 3");
+        world.crash();
+
+        assertThat(consumed(find("q")).payloads()).containsExactly("new 1", "new 2", "new 3");
     }
 
     @Test

@@ -22,7 +22,8 @@ public interface SinkConnector extends Connector {
      * Whether offsets have to rise within each partition; then the sink waits at a transaction that
      * is open. Otherwise it gets what lies behind that one meanwhile, and the transaction's records
      * when it commits; {@link SinkTask#flush} then answers with one past the offset of the last
-     * record that is safe, in the order they were put. Not asked if it {@link #keepsPositions}.
+     * record that is safe, in the order they were put. Not asked if it {@link #keepsPositions}. If
+     * the answer turns to true, records behind a transaction that was passed over are put again.
      */
     default boolean needsOffsetOrder(Settings settings) {
         return true;

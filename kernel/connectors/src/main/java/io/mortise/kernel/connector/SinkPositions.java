@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.kernel.delivery.BlockingMessages;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.Reason;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,10 +42,11 @@ final class SinkPositions {
      * A position to keep.
      *
      * @param leaderEpoch under which there were records up to it
+     * @param commitOrder whether open transactions may have been passed over on the way to it
      */
-    record Position(LogPosition next, int leaderEpoch) {
+    record Position(LogPosition next, int leaderEpoch, boolean commitOrder) {
         Position(long offset, int leaderEpoch) {
-            this(LogPosition.at(offset), leaderEpoch);
+            this(LogPosition.at(offset), leaderEpoch, false);
         }
     }
 
@@ -61,6 +64,36 @@ final class SinkPositions {
      */
     Map<SinkPartition, LogPosition> read() {
         Map<SinkPartition, LogPosition> positions = new HashMap<>();
+        kept().forEach((name, position) -> positions.put(name, position.next()));
+        return positions;
+    }
+
+    /**
+     * Where a task goes on in its partitions. If it needs rising offsets and earlier ones did not,
+     * it goes back to what these passed over, and carries what lies between once more. Blocks.
+     *
+     * @throws RefusedException they are not known now
+     */
+    Map<SinkPartition, LogPosition> resume(List<Partition> partitions, boolean byOffset)
+            throws IOException {
+        Map<SinkPartition, Position> kept = kept();
+        Map<SinkPartition, LogPosition> positions = new HashMap<>();
+        kept.forEach((name, position) -> positions.put(name, position.next()));
+        for (Partition partition : partitions) {
+            var name = new SinkPartition(partition.topic().name(), partition.index());
+            Position position = kept.get(name);
+            if (byOffset && position != null && position.commitOrder()) {
+                long first =
+                        BlockingMessages.firstOffsetToCome(
+                                partition, group.services().scheduler(), position.next());
+                positions.put(name, LogPosition.at(first));
+            }
+        }
+        return positions;
+    }
+
+    private Map<SinkPartition, Position> kept() {
+        Map<SinkPartition, Position> positions = new HashMap<>();
         group.services()
                 .positions()
                 .read(definition.tenant(), definition.name())
@@ -69,9 +102,10 @@ final class SinkPositions {
     }
 
     /**
-     * @param fields offset, id of the topic, leader epoch; in a transaction, how far within
+     * @param fields offset, id of the topic, leader epoch; in commit order, {@link
+     *     LogPosition#within}
      */
-    private void read(String name, String[] fields, Map<SinkPartition, LogPosition> positions) {
+    private void read(String name, String[] fields, Map<SinkPartition, Position> positions) {
         int dash = name.lastIndexOf('-');
         int index = Integer.parseInt(name.substring(dash + 1));
         Topic topic = topic(name.substring(0, dash));
@@ -79,10 +113,12 @@ final class SinkPositions {
             return;
         }
         long next = Long.parseLong(fields[0]);
-        long within = fields.length > 3 ? Long.parseLong(fields[3]) : LogPosition.OUTSIDE;
+        int leaderEpoch = Integer.parseInt(fields[2]);
+        boolean commitOrder = fields.length > 3;
+        long within = commitOrder ? Long.parseLong(fields[3]) : LogPosition.OUTSIDE;
         Partition partition = topic.partition(index);
         if (partition != null) {
-            long end = partition.endOffsetOf(Integer.parseInt(fields[2])).endOffset();
+            long end = partition.endOffsetOf(leaderEpoch).endOffset();
             if (end >= 0 && end <= next) {
                 within = LogPosition.OUTSIDE; // its marker is gone
             }
@@ -97,7 +133,9 @@ final class SinkPositions {
                 next = end;
             }
         }
-        positions.put(new SinkPartition(topic.name(), index), new LogPosition(next, within));
+        positions.put(
+                new SinkPartition(topic.name(), index),
+                new Position(new LogPosition(next, within), leaderEpoch, commitOrder));
     }
 
     /**
@@ -161,6 +199,6 @@ final class SinkPositions {
     private static String text(Position position, Topic topic) {
         LogPosition next = position.next();
         String text = next.offset() + " " + topic.id() + " " + position.leaderEpoch();
-        return next.inTransaction() ? text + " " + next.within() : text;
+        return position.commitOrder() ? text + " " + next.within() : text;
     }
 }

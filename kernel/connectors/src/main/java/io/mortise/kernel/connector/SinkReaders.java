@@ -196,7 +196,9 @@ final class SinkReaders implements AutoCloseable {
                 reader.safeUpTo(safe.get(reader.name()));
             }
             if (reader.position().compareTo(before) > 0) {
-                moved.put(reader.name(), new Position(reader.position(), reader.leaderEpoch()));
+                moved.put(
+                        reader.name(),
+                        new Position(reader.position(), reader.leaderEpoch(), !byOffset));
                 holds.get(i).moveTo(reader.neededFrom());
             }
         }

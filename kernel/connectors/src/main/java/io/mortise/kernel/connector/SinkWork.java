@@ -174,7 +174,7 @@ final class SinkWork implements TaskThread.Work {
                                                     context.epoch(), partitions, theirs)));
         }
         Map<SinkPartition, LogPosition> positions =
-                new HashMap<>(kept == null ? Map.of() : kept.read());
+                new HashMap<>(kept == null ? Map.of() : kept.resume(partitions, byOffset));
         theirs.forEach((partition, next) -> positions.put(partition, LogPosition.at(next)));
         count(SinkPositions.offsets(positions));
         return positions;

@@ -102,6 +102,39 @@ class SinkTransactionTest {
         end(log(), 1, true);
 
         awaitTexts("before", "open", "plain");
+
+        write(log(), 1, "k", "aborted");
+        node.append("t", 0, "last");
+        end(log(), 1, false);
+
+        awaitTexts("before", "open", "plain", "last");
+        awaitPosition(log().highWatermark()); // a marker at the end is no lag
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSinkThatBeginsToGoByOffsetsGetsWhatItHadPassedOver(boolean committedMeanwhile)
+            throws IOException {
+        node.append("t", 0, "before");
+        write(log(), 1, "k", "open");
+        node.append("t", 0, "plain");
+        start(Map.of());
+        awaitTexts("before", "plain");
+        awaitPosition(3);
+        node.runtime.close();
+        if (committedMeanwhile) {
+            end(log(), 1, true);
+            node.append("t", 0, "last");
+        }
+
+        system.needsOffsetOrder = true;
+        restart();
+        if (!committedMeanwhile) {
+            end(log(), 1, true);
+            node.append("t", 0, "last");
+        }
+
+        awaitTexts("before", "plain", "open", "plain", "last");
     }
 
     @Test

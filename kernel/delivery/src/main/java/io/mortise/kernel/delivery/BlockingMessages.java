@@ -30,6 +30,8 @@ public final class BlockingMessages {
         void batch(ByteBuf bytes, int index, long from, long marker) throws IOException;
     }
 
+    private static final int SCAN_BYTES = 1 << 20;
+
     private final Partition partition;
     private final boolean byOffset;
     private final int fetchBytes;
@@ -67,6 +69,30 @@ public final class BlockingMessages {
                             order.lose(to);
                             lost.range(first, to);
                         });
+    }
+
+    /**
+     * Where to go on in the order of offsets, and miss nothing that comes behind a position in
+     * commit order: at the first record of a transaction that was passed over, if there is one.
+     * Reads the log from the position to its end.
+     *
+     * @throws RefusedException nothing can be read now
+     */
+    public static long firstOffsetToCome(
+            Partition partition, Scheduler scheduler, LogPosition position) throws IOException {
+        var log =
+                new BlockingMessages(
+                        partition, false, scheduler, position, SCAN_BYTES, (_, _) -> {});
+        // Before the end is taken: what ends meanwhile lies below that.
+        long[] first = {Math.min(position.recordOffset(), partition.lastStableOffset())};
+        for (long end = log.end(); log.position().offset() < Math.min(end, log.end()); ) {
+            log.read(
+                    (bytes, index, from, _) -> {
+                        long base = Math.max(from, BatchFormat.baseOffset(bytes, index));
+                        first[0] = Math.min(first[0], base);
+                    });
+        }
+        return first[0];
     }
 
     /** Behind all that was shown. */

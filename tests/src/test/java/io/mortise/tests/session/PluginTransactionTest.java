@@ -32,6 +32,7 @@ import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.TestMetrics;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.transaction.Transaction;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 import org.junit.jupiter.api.Test;
@@ -278,6 +279,38 @@ final class PluginTransactionTest {
         run(10);
         assertThat(next.tags).isEmpty();
         assertThat(read("a")).containsExactly(0L);
+    }
+
+    @Test
+    void oneThatOnlyAcknowledgesHoldsAfterACrash() {
+        enqueue(0, 2);
+        var worker = new Worker(false);
+        run(10);
+        Transaction transaction = transactions.begin();
+        transaction.acknowledge(worker.consumer, worker.tags.get(0L));
+        await(transaction.commit());
+        await(crash());
+
+        var next = new Worker(false);
+        run(300);
+        assertThat(next.tags).containsOnlyKeys(1L);
+    }
+
+    @Test
+    void whatDoesNotFitIsRefusedAndLeavesItAsItWas() {
+        Transaction transaction = transactions.begin();
+        add(transaction, "a", 7);
+        ByteBuf large = Unpooled.wrappedBuffer(new byte[Transaction.MOST_BYTES]);
+
+        assertThatThrownBy(() -> transaction.append(topic("a"), 0, null, large, List.of()))
+                .hasMessageContaining("at most " + Transaction.MOST_BYTES + " bytes");
+        assertThatThrownBy(() -> transaction.append(topic("a"), 1, null, null, List.of()))
+                .hasMessageContaining("no partition 1");
+
+        await(transaction.commit());
+        run(300);
+        assertThat(read("a")).containsExactly(7L);
+        assertThatThrownBy(transaction::commit).isInstanceOf(IllegalStateException.class);
     }
 
     @Test

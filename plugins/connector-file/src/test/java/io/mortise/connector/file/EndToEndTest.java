@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mortise.connector.testing.ConnectorBroker;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,20 @@ final class EndToEndTest {
             broker.produce("orders", "4", "no JSON");
             assertThat(broker.awaitState("f", "FAILED").toString())
                     .contains("orders-0 offset 3: it is no JSON");
+        }
+    }
+
+    @Test
+    void waitsAtAnAbandonedTransactionUntilItsTimeOut() throws Exception {
+        try (var broker = ConnectorBroker.start(data, "connector-file")) {
+            broker.topic("orders", 1);
+            broker.connector("f", "connector-file", "orders", "{\"path\": \"out\"}");
+            try (var producer = broker.beginTransaction("orders", "1", "{\"id\": 1}", 1_000)) {
+                broker.publish("orders/2", "{\"id\": 2}");
+
+                awaitWritten("{\"id\":2}");
+                assertThatThrownBy(producer::commitTransaction).isInstanceOf(KafkaException.class);
+            }
         }
     }
 

@@ -157,6 +157,28 @@ public final class ConnectorBroker implements AutoCloseable {
         open.send(new ProducerRecord<>(topic, key, value)).get();
     }
 
+    /**
+     * Sends a record in a transaction that stays open, and waits until it is durable.
+     *
+     * @return its producer, which the caller closes
+     */
+    public KafkaProducer<String, String> beginTransaction(
+            String topic, String key, String value, int timeoutMillis) throws Exception {
+        Map<String, Object> config =
+                Map.of(
+                        "bootstrap.servers",
+                        bootstrap(),
+                        "transactional.id",
+                        topic + "-" + key,
+                        "transaction.timeout.ms",
+                        timeoutMillis);
+        var open = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+        open.initTransactions();
+        open.beginTransaction();
+        open.send(new ProducerRecord<>(topic, key, value)).get();
+        return open;
+    }
+
     /** Publishes at QoS 1. */
     public void publish(String mqttTopic, String payload) {
         Mqtt5BlockingClient open = mqtt;

@@ -90,6 +90,39 @@ class OpenSearchRecordsTest {
     }
 
     @Test
+    void anOpenTransactionHoldsBackOnlyDocumentsByKey(@TempDir Path data) throws Exception {
+        try (var broker = ConnectorBroker.start(data, "connector-opensearch")) {
+            broker.topic(topic, 1);
+            try (var producer = broker.beginTransaction(topic, "k", "{\"n\":0}", 600_000)) {
+                broker.publish(topic + "/k", "{\"n\":1}");
+                for (String id : List.of("key", "position")) {
+                    broker.connector(
+                            id,
+                            "connector-opensearch",
+                            topic,
+                            """
+                            {"connection.url": "%s", "index": "%s", "document.id.strategy": "%s"}
+                            """
+                                    .formatted(server.url(), topic + id, id));
+                    broker.awaitState(id, "RUNNING");
+                }
+                awaitSources(topic + "position", "{\"n\":1}");
+                assertThat(sources(topic + "key")).isEmpty();
+
+                producer.commitTransaction();
+            }
+            awaitSources(topic + "position", "{\"n\":0}", "{\"n\":1}");
+            awaitSources(topic + "key", "{\"n\":1}");
+        }
+    }
+
+    private void awaitSources(String index, String... expected) {
+        ConnectorBroker.await(
+                () -> sources(index).equals(List.of(expected)),
+                () -> index + " does not have " + List.of(expected));
+    }
+
+    @Test
     void anOlderRecordNeverTakesThePlaceOfANewerOne() throws Exception {
         Map<String, String> byKey =
                 Map.of("document.id.strategy", "key", "delete.on.null.values", "true");

@@ -35,7 +35,7 @@ public final class ActionMapper {
 
     public ActionMapper(Settings settings) {
         this.index = new IndexPattern(settings.text(SinkSettings.INDEX));
-        this.byKey = settings.text(SinkSettings.STRATEGY).equals(SinkSettings.BY_KEY);
+        this.byKey = SinkSettings.byKey(settings);
         this.method = settings.text(SinkSettings.METHOD);
         this.deletes = settings.flag(SinkSettings.DELETES);
     }

@@ -86,4 +86,9 @@ public final class SinkSettings {
     public static boolean appends(Settings settings) {
         return settings.text(METHOD).equals(DATA_STREAM);
     }
+
+    /** Whether the records of one key are one document. */
+    public static boolean byKey(Settings settings) {
+        return settings.text(STRATEGY).equals(BY_KEY);
+    }
 }

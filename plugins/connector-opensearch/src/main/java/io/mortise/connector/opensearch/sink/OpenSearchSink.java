@@ -43,6 +43,12 @@ public final class OpenSearchSink implements SinkConnector {
         }
     }
 
+    /** Of the records of a key, the one with the highest offset has to come last. */
+    @Override
+    public boolean needsOffsetOrder(Settings settings) {
+        return SinkSettings.byKey(settings);
+    }
+
     @Override
     public SinkTask task(TaskContext context) {
         return new OpenSearchSinkTask(context);

@@ -19,6 +19,10 @@
 
     <dependencies>
         <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-connections</artifactId>
+        </dependency>
+        <dependency>
             <groupId>io.netty</groupId>
             <artifactId>netty-common</artifactId>
             <scope>provided</scope>

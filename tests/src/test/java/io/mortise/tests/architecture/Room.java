@@ -59,6 +59,7 @@ record Room(String folder, String root, List<String> mayUse) {
                         "protocol-kafka",
                         "protocol.kafka",
                         NETTY,
+                        CONNECTIONS,
                         KAFKA,
                         "com.yammer.metrics.",
                         "com.google.re2j."),

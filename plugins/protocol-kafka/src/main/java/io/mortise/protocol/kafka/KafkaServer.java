@@ -3,6 +3,8 @@
 
 package io.mortise.protocol.kafka;
 
+import io.mortise.connections.ConnectionSet;
+import io.mortise.connections.StartedParts;
 import io.mortise.protocol.kafka.codec.FrameDecoder;
 import io.mortise.protocol.kafka.coordinator.GroupChanges;
 import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
@@ -41,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** A started plugin: its listener and its connections. */
@@ -62,9 +63,9 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     private final ClientQuotas quotas;
     private final ApiTable apis;
     private final Traffic traffic;
-    private final Set<KafkaConnection> connections = ConcurrentHashMap.newKeySet();
+    private final ConnectionSet<KafkaConnection> connections = new ConnectionSet<>();
+    private final StartedParts parts = new StartedParts();
     private final Registration listener;
-    private final Registration revocations;
 
     KafkaServer(ProtocolContext context) {
         this.context = context;
@@ -81,40 +82,44 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                         context.scheduler(),
                         context.clock(),
                         new Services.Settings(config.flag("auto.create.topics"), config));
-        this.groups =
-                new GroupCoordinators(
-                        context,
-                        new GroupSettings(
-                                context.broker().self().id(),
-                                groupConfigs(config),
-                                Math.toIntExact(config.integer("groups.partitions"))));
-        this.transactions = new TransactionCoordinators(context, transactionSettings, groups);
-        this.listing = new GroupListing(groups);
-        this.changes = new GroupChanges(groups, context.broker().topics());
-        FetchSessions sessions =
-                new FetchSessions(
-                        context,
-                        Math.toIntExact(
-                                config.integer("max.incremental.fetch.session.cache.slots")));
-        this.apis = Handlers.table(services, sessions, groups, transactions, context.audit());
-        this.quotas = new ClientQuotas(context.definitions(), context.clock());
-        SecurityHandlers.add(apis, context, quotas);
-        this.traffic = Traffic.in(context.metrics());
-        context.metrics().gauge("mortise_kafka_connections", "Open connections", connections::size);
         try {
+            this.groups =
+                    new GroupCoordinators(
+                            context,
+                            new GroupSettings(
+                                    context.broker().self().id(),
+                                    groupConfigs(config),
+                                    Math.toIntExact(config.integer("groups.partitions"))));
+            parts.add(groups::close);
+            this.transactions = new TransactionCoordinators(context, transactionSettings, groups);
+            parts.add(transactions::close);
+            this.listing = new GroupListing(groups);
+            this.changes = new GroupChanges(groups, context.broker().topics());
+            FetchSessions sessions =
+                    new FetchSessions(
+                            context,
+                            Math.toIntExact(
+                                    config.integer("max.incremental.fetch.session.cache.slots")));
+            this.apis = Handlers.table(services, sessions, groups, transactions, context.audit());
+            this.quotas = parts.add(new ClientQuotas(context.definitions(), context.clock()));
+            SecurityHandlers.add(apis, context, quotas);
+            this.traffic = Traffic.in(context.metrics());
+            context.metrics()
+                    .gauge("mortise_kafka_connections", "Open connections", connections::size);
+            parts.add(context.broker().security().onRevoked(this::revoke));
             this.listener =
-                    context.listen(
-                            new ListenerSpec(
-                                    "kafka",
-                                    DEFAULT_PORT,
-                                    new KafkaDetector(),
-                                    FIRST_FRAME_TIMEOUT_SECONDS),
-                            this::accept);
-        } catch (RuntimeException e) { // its port is taken: no coordinator may go on writing
-            closeParts();
+                    parts.add(
+                            context.listen(
+                                    new ListenerSpec(
+                                            "kafka",
+                                            DEFAULT_PORT,
+                                            new KafkaDetector(),
+                                            FIRST_FRAME_TIMEOUT_SECONDS),
+                                    this::accept));
+        } catch (RuntimeException e) { // such as a taken port: no coordinator may go on writing
+            parts.close();
             throw e;
         }
-        this.revocations = context.broker().security().onRevoked(this::revoke);
     }
 
     /** The settings that are handed to Kafka's coordinator; they have Kafka's names. */
@@ -138,8 +143,7 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                         traffic,
                         quotas,
                         context.clock());
-        connections.add(connection);
-        accepted.channel().closeFuture().addListener(closed -> connections.remove(connection));
+        connections.add(accepted.channel(), connection);
         accepted.channel()
                 .pipeline()
                 .addLast(
@@ -150,9 +154,7 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     }
 
     private void revoke(Set<Principal> principals) {
-        for (KafkaConnection connection : connections) {
-            connection.loop().execute(() -> connection.revoke(principals));
-        }
+        connections.forEach(it -> it.loop().execute(() -> it.revoke(principals)));
     }
 
     @Override
@@ -188,30 +190,12 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     @Override
     public void drain(long timeoutNanos) {
         listener.close();
-        connections.forEach(connection -> connection.loop().execute(connection::drain));
-        long deadline = context.clock().nanoTime() + timeoutNanos;
-        for (KafkaConnection connection : connections) {
-            long left = deadline - context.clock().nanoTime();
-            if (left > 0) {
-                connection
-                        .connection()
-                        .channel()
-                        .closeFuture()
-                        .awaitUninterruptibly(left, TimeUnit.NANOSECONDS);
-            }
-        }
+        connections.forEach(it -> it.loop().execute(it::drain));
+        connections.awaitClosed(context.clock(), context.clock().nanoTime() + timeoutNanos);
     }
 
     @Override
     public void close() {
-        listener.close();
-        revocations.close();
-        closeParts();
-    }
-
-    private void closeParts() {
-        transactions.close();
-        quotas.close();
-        groups.close();
+        parts.close();
     }
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq;
 
+import io.mortise.connections.ConnectionSet;
+import io.mortise.connections.StartedParts;
 import io.mortise.protocol.rocketmq.core.Listening;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.grpc.GrpcServer;
@@ -11,7 +13,6 @@ import io.mortise.protocol.rocketmq.handler.Remoting;
 import io.mortise.protocol.rocketmq.pop.PopQueues;
 import io.mortise.protocol.rocketmq.session.RemotingConnection;
 import io.mortise.protocol.rocketmq.tls.OptionalTls;
-import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.Connection;
@@ -21,14 +22,10 @@ import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.TopicNaming;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /** A started plugin: its listeners and its connections. */
 final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNaming {
@@ -41,23 +38,21 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
     private final GroupViews groups;
     private final OptionalTls tls = new OptionalTls();
     private final GrpcServer grpc;
-    private final Set<RemotingConnection> connections = ConcurrentHashMap.newKeySet();
-
-    /** In the order of their start. */
-    private final List<Registration> parts = new ArrayList<>();
+    private final ConnectionSet<RemotingConnection> connections = new ConnectionSet<>();
+    private final StartedParts parts = new StartedParts();
 
     RocketMqServer(ProtocolContext context) {
-        this.services = part(Services.start(context));
-        this.remoting = new Remoting(services, part(new PopQueues(services)));
-        this.grpc = part(new GrpcServer(services, remoting.pop(), tls));
-        this.handlers = part(new Handlers(remoting));
-        this.groups = new GroupViews(remoting);
         try {
-            part(
+            this.services = parts.add(Services.start(context));
+            this.remoting = new Remoting(services, parts.add(new PopQueues(services)));
+            this.grpc = parts.add(new GrpcServer(services, remoting.pop(), tls));
+            this.handlers = parts.add(new Handlers(remoting));
+            this.groups = new GroupViews(remoting);
+            parts.add(
                     context.broker()
                             .security()
                             .onRevoked(users -> connections.forEach(it -> it.revoke(users))));
-            part(
+            parts.add(
                     Listening.open(
                             context,
                             new ListenerSpec(
@@ -66,29 +61,20 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
                                     new RemotingDetector(),
                                     FIRST_FRAME_TIMEOUT_SECONDS),
                             this::accept));
-            part(grpc.listen());
+            parts.add(grpc.listen());
         } catch (RuntimeException refused) {
-            close();
+            parts.close();
             throw refused;
         }
     }
 
-    private <T extends Registration> T part(T started) {
-        parts.add(started);
-        return started;
-    }
-
     private void accept(Connection accepted) {
         var connection = new RemotingConnection(accepted, services, remoting.clients(), handlers);
-        connections.add(connection);
+        connections.add(accepted.channel(), connection);
         services.traffic().connections().incrementAndGet();
         accepted.channel()
                 .closeFuture()
-                .addListener(
-                        _ -> {
-                            connections.remove(connection);
-                            services.traffic().connections().decrementAndGet();
-                        });
+                .addListener(_ -> services.traffic().connections().decrementAndGet());
         tls.add(accepted, null);
         accepted.channel().pipeline().addLast(connection);
     }
@@ -129,20 +115,12 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
         connections.forEach(RemotingConnection::drain);
         long deadline = services.clock().nanoTime() + timeoutNanos;
         grpc.drain(timeoutNanos);
-        for (RemotingConnection connection : connections) {
-            connection
-                    .connection()
-                    .channel()
-                    .closeFuture()
-                    .awaitUninterruptibly(
-                            Math.max(0, deadline - services.clock().nanoTime()),
-                            TimeUnit.NANOSECONDS);
-        }
+        connections.awaitClosed(services.clock(), deadline);
         services.offsets().write();
     }
 
     @Override
     public void close() {
-        parts.reversed().forEach(Registration::close);
+        parts.close();
     }
 }

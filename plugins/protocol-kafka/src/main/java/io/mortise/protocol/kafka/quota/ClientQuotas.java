@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * The quotas, kept among the plugin's definitions in the metadata, and this node's allowances. A
  * definition's text is {@code KEY=VALUE} for each quota, with spaces between them. Any thread.
  */
-public final class ClientQuotas implements AutoCloseable {
+public final class ClientQuotas implements Registration {
     private static final int MAX_ENTITIES = 100_000;
     private static final int MAX_ALLOWANCES = 100_000;
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(10);

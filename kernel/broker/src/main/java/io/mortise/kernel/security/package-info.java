@@ -8,11 +8,10 @@
  *
  * <ul>
  *   <li>A rule that denies wins; without any user or rule everything is allowed ({@code
- *       BrokerSecurityTest}).
- *   <li>A user who is removed or gets another password has no connection left ({@code
- *       BrokerSecurityTest}, {@code AccessTest}).
- *   <li>Wrong passwords hold up nobody else ({@code BrokerSecurityTest}, {@code
- *       ProcessorQueueTest}).
+ *       RuleChecksTest}).
+ *   <li>A user who is removed or gets another password has no connection left ({@code LoginsTest},
+ *       {@code AccessTest}).
+ *   <li>Wrong passwords hold up nobody else ({@code LoginsTest}, {@code ProcessorQueueTest}).
  * </ul>
  */
 @NullMarked

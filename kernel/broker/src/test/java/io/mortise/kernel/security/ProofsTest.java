@@ -7,9 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.metadata.LocalMetadataLog;
-import io.mortise.kernel.metadata.Metadata;
-import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Credentials;
@@ -19,12 +16,8 @@ import io.mortise.spi.security.ScramLogin;
 import io.mortise.spi.security.ScramMechanism;
 import io.mortise.spi.security.SigningKey;
 import io.mortise.spi.security.StoredCredential;
-import io.mortise.spi.testing.FakeClock;
-import io.mortise.spi.testing.FakeScheduler;
-import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,21 +27,14 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 
-class ProofsTest {
+final class ProofsTest extends SecurityFixture {
     // RFC 2202, the second case of HMAC-SHA1.
     private static final String SECRET = "Jefe";
     private static final byte[] SIGNED = "what do ya want for nothing?".getBytes(UTF_8);
     private static final byte[] SIGNATURE =
             HexFormat.of().parseHex("effcdf6ae5eb2fa2d27416d5f184df9c259a7c79");
 
-    private static final Principal ANN = new Principal(TenantId.DEFAULT, "ann", false);
-
-    private final FakeClock clock = new FakeClock();
-    private final FakeScheduler scheduler = new FakeScheduler(clock);
-    private Metadata metadata;
-    private BrokerSecurity security;
     private Registration authenticator;
 
     private static final class Stored implements ProofAuthenticator {
@@ -67,25 +53,8 @@ class ProofsTest {
     }
 
     @BeforeEach
-    void open() throws Exception {
-        var log = new LocalMetadataLog(new VolatileFileLayer(1), "metadata", 1 << 20);
-        metadata = Metadata.open(log, scheduler, new Random(1));
-        security =
-                new BrokerSecurity(
-                        metadata,
-                        scheduler,
-                        clock,
-                        new Random(2),
-                        new BrokerMetrics().kernel(),
-                        true,
-                        Runnable::run);
+    void register() {
         authenticator = security.register("test", new Stored());
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        security.close();
-        metadata.close();
     }
 
     @Test
@@ -147,9 +116,7 @@ class ProofsTest {
 
     private void store(String name, @Nullable String secret) {
         var credential = new StoredCredential("hash", List.of(), secret);
-        var done = new MetadataUsers(metadata).update(TenantId.DEFAULT, name, _ -> credential);
-        scheduler.runReady();
-        assertThat(done).isCompleted();
+        done(users.update(TenantId.DEFAULT, name, _ -> credential));
     }
 
     /** Who was let in, or why not. */

@@ -15,7 +15,7 @@
  *       SegmentTransactionTest}).
  *   <li>An open transaction holds back no session and no queue ({@code CommitOrderTest}).
  *   <li>Creating a topic holds up its own publisher only; what may not be read is not delivered
- *       ({@code SessionTest}).
+ *       ({@code PublishingTest}).
  *   <li>A subscription gets all that is published after it, and nothing older ({@code
  *       AbsentLeaderTest}, {@code SessionModelTest}).
  * </ul>

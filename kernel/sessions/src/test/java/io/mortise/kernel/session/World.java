@@ -43,6 +43,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.DoubleSupplier;
+import java.util.stream.IntStream;
 
 /** Sessions over topics in memory, on one thread, with loops that are turns of one scheduler. */
 final class World {
@@ -237,5 +238,10 @@ final class World {
         public Timer timer(String name, String help, String... labels) {
             return nanos -> {};
         }
+    }
+
+    /** Payloads that count from {@code from} up to, and without, {@code to}. */
+    static List<String> numbers(int from, int to) {
+        return IntStream.range(from, to).mapToObj(Integer::toString).toList();
     }
 }

@@ -1,0 +1,79 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.metadata.LocalMetadataLog;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.runtime.VirtualThreadScheduler;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.StoredCredential;
+import io.mortise.spi.testing.VolatileFileLayer;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Random;
+import java.util.concurrent.CompletionException;
+
+/** Users in the metadata, and their import from users.yaml. */
+final class StoredUsersTest extends SecurityFixture {
+
+    @Test
+    void refusesBadUsers() {
+        assertThatThrownBy(() -> user("", "x")).isInstanceOf(CompletionException.class);
+        assertThatThrownBy(() -> user("*", "x")).hasMessageContaining("user name '*'");
+        assertThatThrownBy(() -> done(users.remove(TenantId.DEFAULT, "ann")))
+                .hasMessageContaining("UNKNOWN_RESOURCE");
+    }
+
+    @Test
+    void importsUsersOnce() throws Exception {
+        UsersFile file =
+                UsersFile.read(
+                        "users.yaml",
+                        """
+                        users: [{name: ann, password: a}]
+                        rules: [{principal: 'User:ann', pattern: t, operation: read}]
+                        """);
+        VirtualThreadScheduler real = new VirtualThreadScheduler("import-test");
+        try (Metadata own =
+                Metadata.open(
+                        new LocalMetadataLog(new VolatileFileLayer(3), "metadata", 1 << 20),
+                        real,
+                        new Random(1))) {
+            MetadataUsers ownUsers = new MetadataUsers(own);
+            BrokerSecurity empty =
+                    new BrokerSecurity(
+                            own, real, clock, new Random(1), metrics.kernel(), true, Runnable::run);
+            UsersImport imports = new UsersImport(ownUsers, new AccessRules(own), empty);
+            assertThatThrownBy(() -> imports.run(file))
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContaining("auth-builtin");
+            empty.register("plain", new Plain());
+            assertThat(imports.run(file)).isEqualTo(1);
+            assertThat(imports.run(file)).isEqualTo(0);
+            assertThat(empty.allowed(ANN, "h", Operation.READ, ResourceType.TOPIC, "t")).isTrue();
+            assertThat(own.image().rules().size()).isEqualTo(1);
+
+            imports.run(
+                    UsersFile.read("users.yaml", "users: [{name: ann, signingSecret: 012345}]"));
+            imports.run(
+                    UsersFile.read(
+                            "users.yaml",
+                            "users: [{name: ann, signingSecret: later}, {name: bob, signingSecret:"
+                                    + " only}]"));
+            assertThat(ownUsers.all(TenantId.DEFAULT))
+                    .map(it -> StoredCredential.parse(it.credential()))
+                    .extracting(it -> it.hash().isEmpty() + " " + it.signingSecret())
+                    .containsExactly("false 012345", "true only");
+            empty.close();
+        }
+        real.close();
+    }
+}

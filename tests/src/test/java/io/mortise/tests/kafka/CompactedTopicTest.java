@@ -161,7 +161,7 @@ final class CompactedTopicTest {
                 var admin = broker.admin();
                 var producer = broker.producer()) {
             create(admin, Map.of("cleanup.policy", "compact,delete", "delete.retention.ms", "5"));
-            assertThat(config(admin, "cleanup.policy")).isEqualTo("delete,compact");
+            assertThat(config(admin, "cleanup.policy")).isEqualTo("compact,delete");
             assertThat(config(admin, "delete.retention.ms")).isEqualTo("5");
             assertThat(config(admin, "min.cleanable.dirty.ratio")).isEqualTo("0.5");
             assertThatThrownBy(() -> producer.send(new ProducerRecord<>("t", "no key")).get())

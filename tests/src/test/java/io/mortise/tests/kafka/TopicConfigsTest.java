@@ -26,6 +26,10 @@ import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.Schema;
+import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,11 +39,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** What scripts and tools written for Apache Kafka say about topics, and expect to hear. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
@@ -122,6 +129,69 @@ class TopicConfigsTest {
         assertThatThrownBy(() -> create("tiered", Map.of("remote.storage.enable", "true")))
                 .hasCauseInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining("remote.storage.enable");
+    }
+
+    /** Terraform and Strimzi take any difference for a change that somebody else has made. */
+    @Test
+    void theTopicsOwnConfigsReadBackAsTheyWereSet() throws Exception {
+        var set = Map.of("cleanup.policy", "compact,delete", "retention.ms", "604800000");
+        create("declared", set);
+
+        assertThat(
+                        topic("declared").entries().stream()
+                                .filter(
+                                        it ->
+                                                it.source()
+                                                        == ConfigEntry.ConfigSource
+                                                                .DYNAMIC_TOPIC_CONFIG)
+                                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value)))
+                .isEqualTo(set);
+    }
+
+    /** Cruise Control names each replica that it moves. */
+    @Test
+    void aLongListOfThrottledReplicasIsTakenAsFarAsItCanBeShown() throws Exception {
+        String key = "leader.replication.throttled.replicas";
+        String replicas =
+                IntStream.range(0, 4_000)
+                        .mapToObj(it -> it + ":0")
+                        .collect(Collectors.joining(", "));
+        create("throttled", Map.of(key, replicas));
+        String more =
+                IntStream.range(0, 4_500)
+                        .mapToObj(it -> it + ":1")
+                        .collect(Collectors.joining(","));
+
+        assertThat(topic("throttled").get(key).value()).isEqualTo(replicas);
+        assertThatThrownBy(() -> alter("throttled", OpType.APPEND, key, more, false))
+                .hasCauseInstanceOf(InvalidConfigurationException.class);
+    }
+
+    @Test
+    void aRequestThatRepeatsATopicIsAnsweredWithinABound() throws Exception {
+        create("repeated", Map.of());
+        Schema schema = ApiKeys.DESCRIBE_CONFIGS.messageType.requestSchemas()[1];
+        var resource =
+                new Struct(
+                                (Schema)
+                                        schema.get("resources")
+                                                .def
+                                                .type
+                                                .arrayElementType()
+                                                .orElseThrow())
+                        .set("resource_type", ConfigResource.Type.TOPIC.id())
+                        .set("resource_name", "repeated");
+        try (var client = new SchemaClient(broker.broker().port("kafka"), "")) {
+            Struct answer =
+                    client.call(
+                            ApiKeys.DESCRIBE_CONFIGS,
+                            1,
+                            Map.of("resources", Collections.nCopies(1_002, resource)));
+
+            assertThat(SchemaClient.find(answer, "error_code"))
+                    .filteredOn(it -> !it.equals(Errors.NONE.code()))
+                    .containsExactly(Errors.INVALID_REQUEST.code());
+        }
     }
 
     @Test

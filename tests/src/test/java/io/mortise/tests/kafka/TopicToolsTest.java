@@ -102,7 +102,7 @@ class TopicToolsTest {
         configs.run("--alter --topic tuned --delete-config segment.ms");
 
         assertThat(configs.run("--describe --topic tuned"))
-                .contains("cleanup.policy=delete,compact", "retention.ms=1000")
+                .contains("cleanup.policy=compact,delete", "retention.ms=1000")
                 .doesNotContain("segment.ms");
         assertThat(configs.run("--describe --entity-type topics")).contains("retention.ms=1000");
         assertThat(configs.run("--describe --topic tuned --all")).contains("segment.ms=604800000");

@@ -224,8 +224,8 @@ enum TopicConfigKey {
     private static final class Unused {
         static final String BECAUSE = "No effect here: ";
 
-        /** Partition and broker of each, or all. */
-        static final Pattern THROTTLED = Pattern.compile("\\*|(\\d+:\\d+(,\\d+:\\d+)*)?");
+        /** Partition and broker of each, or all. Possessive, or a long list overflows the stack. */
+        static final Pattern THROTTLED = Pattern.compile("\\*|(\\d+:\\d+(, *\\d+:\\d+)*+)?");
     }
 
     private static final Map<String, TopicConfigKey> BY_NAME =
@@ -356,13 +356,15 @@ enum TopicConfigKey {
     }
 
     private String formed(Pattern pattern, String value) {
-        if (!pattern.matcher(value).matches()) {
+        if (value.length() > Short.MAX_VALUE) { // no answer of Kafka's protocol could show it
+            throw refused(value.substring(0, 20) + "...", Short.MAX_VALUE + " characters");
+        } else if (!pattern.matcher(value).matches()) {
             throw refused(value, "* or partition:broker,partition:broker,...");
         }
         return value;
     }
 
-    /** Those that are named, once each, in the order that they are listed in. */
+    /** Those that are named, once each, in the order given: tools compare it with what they set. */
     private String list(String value) {
         if (value.isEmpty()) {
             return value;
@@ -371,7 +373,7 @@ enum TopicConfigKey {
         if (!allowed.containsAll(named)) {
             throw refused(value, "one or more of " + String.join(", ", allowed));
         }
-        return allowed.stream().filter(named::contains).collect(Collectors.joining(","));
+        return named.stream().distinct().collect(Collectors.joining(","));
     }
 
     private String share(String value) {

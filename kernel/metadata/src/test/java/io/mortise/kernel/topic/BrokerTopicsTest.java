@@ -170,9 +170,9 @@ final class BrokerTopicsTest {
     }
 
     @Test
-    void listsAreKeptInOneOrder() {
-        assertThat(TopicConfigKey.CLEANUP_POLICY.checked(" Compact ,delete"))
-                .isEqualTo("delete,compact");
+    void listsKeepTheirOrder() {
+        assertThat(TopicConfigKey.CLEANUP_POLICY.checked(" Compact ,delete,compact"))
+                .isEqualTo("compact,delete");
         assertThat(TopicConfigKey.CLEANUP_POLICY.checked("compact")).isEqualTo("compact");
     }
 

@@ -18,14 +18,19 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Configs of topics and groups, and those of the broker that Kafka's tools look at. */
 public final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequestData> {
+    /** Each resource is answered with some 50 configs, so naming one often would fill the heap. */
+    private static final int MOST_REPEATS = 1_000;
+
     private final Services services;
     private final GroupConfigs groups;
 
@@ -46,6 +51,8 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
         private final Completions completions = new Completions();
         private @Nullable CompletionStage<List<ConfigKey>> groupKeys;
         private @Nullable CompletionStage<List<ConfigKey>> brokerKeys;
+        private final Set<String> named = new HashSet<>();
+        private int repeats;
         private int groupsNamed;
 
         Answer(Request<DescribeConfigsRequestData> request) {
@@ -61,6 +68,11 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
                                 .setResourceType(asked.resourceType())
                                 .setResourceName(asked.resourceName());
                 response.results().add(result);
+                if (!named.add(asked.resourceType() + " " + asked.resourceName())
+                        && ++repeats > MOST_REPEATS) {
+                    fail(result, Errors.INVALID_REQUEST, "the request repeats resources too often");
+                    continue;
+                }
                 switch (ConfigResource.Type.forId(asked.resourceType())) {
                     case TOPIC -> describeTopic(asked, result);
                     case GROUP -> describeGroup(asked, result);

@@ -79,8 +79,8 @@ final class AclCommands {
                 names = "--resource",
                 paramLabel = "TYPE",
                 description =
-                        "topic, group, cluster, queue, exchange, or all of these; for users of the"
-                                + " HTTP API connector, plugin, user (default: topic).")
+                        "topic, group, transaction, cluster, queue, exchange, or all of these; for"
+                            + " users of the HTTP API connector, plugin, user (default: topic).")
         private String resource = "topic";
 
         @Option(

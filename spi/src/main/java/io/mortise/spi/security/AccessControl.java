@@ -32,6 +32,20 @@ public interface AccessControl {
     /** All rules of a tenant, in order of id. */
     List<AccessRule> rules(TenantId tenant);
 
+    /** The rules of all tenants, in no order. */
+    default List<AccessRule> rules() {
+        return rules(TenantId.DEFAULT); // of a broker with one tenant
+    }
+
+    /**
+     * The rules, of either effect, that speak of a request as {@link Security#allowed} takes it.
+     * Reads all rules: on no event loop.
+     */
+    default List<AccessRule> matching(
+            Principal principal, String host, Operation operation, ResourceType type, String name) {
+        return List.of(); // of a broker that judges by no rules
+    }
+
     /** Why nothing can ever match a rule, in words for who wrote it; null if something can. */
     default @Nullable String fault(AccessRule rule) {
         return null;

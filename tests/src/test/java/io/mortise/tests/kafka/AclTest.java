@@ -49,10 +49,12 @@ class AclTest {
     private SecuredBroker broker;
     private AdminTool acls;
     private Admin root;
+    private ConfigsScript script;
 
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
         broker = new SecuredBroker(data, "", "protocol-mqtt");
+        script = new ConfigsScript();
         acls = broker.tool(AclCommand::main, "root");
         root = broker.admin("root");
         root.createTopics(
@@ -64,7 +66,8 @@ class AclTest {
     }
 
     @AfterAll
-    void stop() {
+    void stop() throws Exception {
+        script.close();
         root.close();
         broker.close();
     }
@@ -216,6 +219,49 @@ class AclTest {
         }
     }
 
+    /** Such a rule of an earlier release gave no right to the users and rules through Kafka. */
+    @Test
+    void aRuleForAllResourcesMakesNoAdministrator() throws Exception {
+        broker.user("hal");
+        broker.command("acl add --user hal --resource all *");
+        AdminTool tool = broker.tool(AclCommand::main, "hal");
+        AdminTool configs = broker.tool(script, "hal");
+        String acl = " --allow-principal User:ivy --operation Read --topic plant";
+        String user = "--alter --user ivy --add-config SCRAM-SHA-256=[password=p]";
+        acls.run(
+                "--add --allow-principal User:hal --allow-host 10.9.8.7 --operation All --cluster");
+
+        assertThat(tool.refused("--add" + acl)).contains("by that name");
+        assertThat(tool.refused("--remove --force" + acl)).contains("by that name");
+        assertThat(tool.refused("--list")).contains("by that name");
+        assertThat(configs.refused(user)).contains("by that name");
+        try (Admin hal = broker.admin("hal")) {
+            assertThatThrownBy(() -> hal.describeUserScramCredentials().all().get())
+                    .hasMessageContaining("by that name");
+        }
+
+        acls.run("--add --allow-principal User:hal --operation Describe --cluster");
+        assertThat(tool.run("--list")).contains("User:hal");
+        assertThat(tool.refused("--add" + acl)).contains("by that name");
+
+        acls.run("--add --allow-principal User:hal --operation Alter --cluster");
+        tool.run("--add" + acl);
+        configs.run(user);
+    }
+
+    @Test
+    void quotasAreListedWithDescribeConfigsAndChangedWithAlterConfigs() throws Exception {
+        broker.user("joe");
+        AdminTool configs = broker.tool(script, "joe");
+        String quota = "--alter --client meter --add-config producer_byte_rate=1000";
+        acls.run("--add --allow-principal User:joe --operation DescribeConfigs --cluster");
+        assertThat(configs.refused(quota)).contains("ALTER_CONFIGS");
+
+        acls.run("--add --allow-principal User:joe --operation AlterConfigs --cluster");
+        configs.run(quota);
+        assertThat(configs.run("--describe --client meter")).contains("producer_byte_rate=1000");
+    }
+
     @Test
     void aClientWithoutCredentialsAdministersOnlyWhereAnAclSaysSo(@TempDir Path data)
             throws Exception {
@@ -235,7 +281,7 @@ class AclTest {
                     .get();
             tool.run("--remove --force" + anonymous);
 
-            assertThat(tool.run("--list")).contains("name=*");
+            assertThat(tool.refused("--list")).contains("by that name");
             assertThat(tool.refused("--add" + anonymous)).contains("by that name");
         }
     }

@@ -240,6 +240,17 @@ class SaslTest {
                                             .get())
                     .hasCauseInstanceOf(ClusterAuthorizationException.class)
                     .hasMessageContaining("rights beyond Kafka's");
+
+            broker.call(
+                    "POST /rules",
+                    Map.of("tenant", "other"),
+                    "{'principal': 'User:app', 'pattern': '*'}");
+            assertThatThrownBy(
+                            () ->
+                                    dave.alterUserScramCredentials(List.of(keys("app", 4096, "q")))
+                                            .all()
+                                            .get())
+                    .hasMessageContaining("rights beyond Kafka's");
         }
     }
 

@@ -116,12 +116,16 @@ final class SecuredBroker implements AutoCloseable {
 
     /** A request of the owner to the HTTP API, such as {@code GET /users}; it must succeed. */
     JsonNode call(String line, String body) throws Exception {
+        return call(line, Map.of(), body);
+    }
+
+    JsonNode call(String line, Map<String, String> query, String body) throws Exception {
         String[] words = line.split(" ", 2);
         var request =
                 new Administration.Request(
                         words[0],
                         "/api/v1" + words[1],
-                        Map.of(),
+                        query,
                         "application/json",
                         body.replace('\'', '"').getBytes(UTF_8));
         Administration.Response response =

@@ -36,6 +36,11 @@ public final class AccessRules {
         this.metadata = metadata;
     }
 
+    /** The rules of all tenants, in no order. */
+    public List<AccessRule> all() {
+        return List.copyOf(metadata.image().rules().values());
+    }
+
     /** All rules of a tenant, in order of id. */
     public List<AccessRule> all(TenantId tenant) {
         List<AccessRule> rules = new ArrayList<>(metadata.image().rules().values());

@@ -5,6 +5,9 @@ package io.mortise.kernel.security;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.UserStore;
 
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,17 @@ public record BrokerAccessControl(UserStore users, AccessRules stored, BrokerSec
     @Override
     public List<AccessRule> rules(TenantId tenant) {
         return stored.all(tenant);
+    }
+
+    @Override
+    public List<AccessRule> rules() {
+        return stored.all();
+    }
+
+    @Override
+    public List<AccessRule> matching(
+            Principal principal, String host, Operation operation, ResourceType type, String name) {
+        return stored.matching(principal, host, operation, type, name);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.protocol.kafka.session.RequestHandler;
 import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Operation;
 
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
@@ -31,8 +32,8 @@ record AlterUserScramCredentialsHandler(SecurityAdministration security)
         request.message()
                 .upsertions()
                 .forEach(it -> byUser.computeIfAbsent(it.name(), _ -> new ScramChange()).add(it));
-        List<AccessRule> rules = security.rules(client);
-        ApiError denied = security.change(client, rules);
+        List<AccessRule> rules = security.access().rules();
+        ApiError denied = security.onUsersAndRules(client, Operation.ALTER);
         // All are judged first: the first user ends the time in which everything is allowed.
         var response = new AlterUserScramCredentialsResponseData();
         byUser.forEach(

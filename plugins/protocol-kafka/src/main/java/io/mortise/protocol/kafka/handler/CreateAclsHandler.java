@@ -6,6 +6,7 @@ import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.protocol.kafka.session.RequestHandler;
 import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Operation;
 
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
@@ -25,7 +26,7 @@ record CreateAclsHandler(SecurityAdministration security)
     public void handle(Request<CreateAclsRequestData> request) {
         Identity client = request.connection().identity();
         List<AclCreation> creations = request.message().creations();
-        ApiError denied = security.change(client, security.rules(client));
+        ApiError denied = security.onUsersAndRules(client, Operation.ALTER);
         ApiError ofAll = denied.isFailure() ? denied : Acls.fault(creations.size());
         Set<AccessRule> rules = new LinkedHashSet<>();
         var response = new CreateAclsResponseData();

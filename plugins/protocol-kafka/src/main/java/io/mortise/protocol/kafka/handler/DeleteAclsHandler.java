@@ -6,6 +6,7 @@ import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.protocol.kafka.session.RequestHandler;
 import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Operation;
 
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -28,10 +29,10 @@ record DeleteAclsHandler(SecurityAdministration security)
     public void handle(Request<DeleteAclsRequestData> request) {
         Identity client = request.connection().identity();
         List<DeleteAclsFilter> filters = request.message().filters();
-        List<AccessRule> rules = security.rules(client);
-        ApiError denied = security.change(client, rules);
+        ApiError denied = security.onUsersAndRules(client, Operation.ALTER);
         ApiError ofAll = denied.isFailure() ? denied : Acls.fault(filters.size());
-        Map<AccessRule, AclBinding> left = Acls.of(ofAll.isFailure() ? List.of() : rules);
+        Map<AccessRule, AclBinding> left =
+                Acls.of(ofAll.isFailure() ? List.of() : security.rules(client));
         List<AccessRule> removed = new ArrayList<>();
         var response = new DeleteAclsResponseData();
         for (DeleteAclsFilter asked : filters) {

@@ -32,7 +32,7 @@ record DescribeAclsHandler(SecurityAdministration security)
                         asked.hostFilter(),
                         asked.operation(),
                         asked.permissionType());
-        ApiError denied = SecurityAdministration.onCluster(client, Operation.DESCRIBE);
+        ApiError denied = security.onUsersAndRules(client, Operation.DESCRIBE);
         ApiError error = denied.isFailure() ? denied : Acls.fault(filter);
         var response =
                 new DescribeAclsResponseData()

@@ -25,20 +25,20 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Tells mechanisms and iterations of users' SCRAM keys, and nothing secret. On no event loop. */
-record DescribeUserScramCredentialsHandler(UserStore users)
+record DescribeUserScramCredentialsHandler(SecurityAdministration security)
         implements RequestHandler<DescribeUserScramCredentialsRequestData> {
     @Override
     public void handle(Request<DescribeUserScramCredentialsRequestData> request) {
         Identity client = request.connection().identity();
         TenantId tenant = client.principal().tenant();
         List<UserName> asked = Objects.requireNonNullElse(request.message().users(), List.of());
-        ApiError error = SecurityAdministration.onCluster(client, Operation.DESCRIBE);
+        ApiError error = security.onUsersAndRules(client, Operation.DESCRIBE);
         var response =
                 new DescribeUserScramCredentialsResponseData()
                         .setErrorCode(error.error().code())
                         .setErrorMessage(error.message());
         if (error.isSuccess() && asked.isEmpty()) {
-            users.all(tenant).stream()
+            security.access().users().all(tenant).stream()
                     .map(user -> describe(tenant, user.name()))
                     .filter(result -> result.errorCode() == Errors.NONE.code())
                     .forEach(response.results()::add);
@@ -60,7 +60,7 @@ record DescribeUserScramCredentialsHandler(UserStore users)
     }
 
     private DescribeUserScramCredentialsResult describe(TenantId tenant, String name) {
-        UserStore.StoredUser user = users.find(tenant, name);
+        UserStore.StoredUser user = security.access().users().find(tenant, name);
         List<ScramKeys> scram =
                 user == null ? List.of() : StoredCredential.parse(user.credential()).scram();
         if (scram.isEmpty()) {

@@ -6,7 +6,6 @@ import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Operation;
-import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 
 import org.apache.kafka.common.protocol.Errors;
@@ -42,33 +41,46 @@ record SecurityAdministration(AccessControl access) {
     }
 
     /**
-     * {@link ApiError#NONE} if the client may change users and rules. The rule that lets clients
-     * without credentials go on with their work, {@code *} on every resource, does not make them
-     * administrators.
+     * {@link ApiError#NONE} if the client may list users and rules (DESCRIBE) or change them
+     * (ALTER). A rule for {@code *} on the cluster is not enough: {@code --resource all} makes one
+     * for clients that are no administrators, and did so before these APIs were served.
      */
-    ApiError change(Identity client, List<AccessRule> rules) {
-        ApiError error = onCluster(client, Operation.ALTER);
-        boolean open = rules.isEmpty(); // or nothing would be allowed
-        if (error.isFailure() || open || !client.principal().anonymous()) {
+    ApiError onUsersAndRules(Identity client, Operation operation) {
+        ApiError error = onCluster(client, operation);
+        if (error.isFailure()
+                || (!client.principal().anonymous()
+                        && client.may(operation, ResourceType.USER, "*"))
+                || allowedByName(client, operation)
+                || rules(client).isEmpty()) { // everything is allowed, or nothing would be
             return error;
         }
-        return rules.stream().anyMatch(SecurityAdministration::makesAnonymousAnAdministrator)
-                ? ApiError.NONE
-                : denied(
-                        "a client without credentials needs an ACL that allows it ALTER on "
-                                + Access.CLUSTER
-                                + " by that name");
+        client.refused(operation, ResourceType.USER, "*");
+        return denied(
+                "this needs an ACL that allows "
+                        + operation
+                        + " on "
+                        + Access.CLUSTER
+                        + " by that name; a rule for '*' on the cluster is not enough");
     }
 
-    private static boolean makesAnonymousAnAdministrator(AccessRule rule) {
-        return (allows(rule, Principal.ANONYMOUS.name()) || allows(rule, "*"))
-                && isKafkasCluster(rule)
-                && (rule.operation() == Operation.ALTER || rule.operation() == Operation.ALL);
+    private boolean allowedByName(Identity client, Operation operation) {
+        return access
+                .matching(
+                        client.principal(),
+                        client.host(),
+                        operation,
+                        ResourceType.CLUSTER,
+                        Access.CLUSTER)
+                .stream()
+                .anyMatch(
+                        rule -> rule.effect() == AccessRule.Effect.ALLOW && isKafkasCluster(rule));
     }
 
     /**
      * {@link ApiError#NONE} if the client may also set that user's password, and so become that
      * user: it must not gain rights which no ACL can give, such as installing plugins.
+     *
+     * @param rules of all tenants: AMQP clients enter other tenants with the same password
      */
     static ApiError takeOver(Identity client, String user, List<AccessRule> rules) {
         if (user.equals(client.principal().name())
@@ -76,10 +88,7 @@ record SecurityAdministration(AccessControl access) {
             return ApiError.NONE;
         }
         for (AccessRule rule : rules) {
-            if (allows(rule, user)
-                    && !GRANTED_BY_ACLS.contains(rule.resourceType())
-                    && !isKafkasCluster(rule)
-                    && !holds(client, rule)) {
+            if (allows(rule, user) && !withinReach(client, rule)) {
                 client.refused(Operation.ALTER, ResourceType.USER, user);
                 return denied(
                         "user '"
@@ -91,8 +100,14 @@ record SecurityAdministration(AccessControl access) {
         return ApiError.NONE;
     }
 
-    /** A pattern that is no single name is covered only by a rule for every name. */
-    private static boolean holds(Identity client, AccessRule rule) {
+    /** Whether the client could give itself what the rule allows, or has it. */
+    private static boolean withinReach(Identity client, AccessRule rule) {
+        if (!rule.tenant().equals(client.principal().tenant())) {
+            return false;
+        } else if (GRANTED_BY_ACLS.contains(rule.resourceType()) || isKafkasCluster(rule)) {
+            return true;
+        }
+        // A pattern that is no single name is covered only by a rule for every name.
         String name = rule.patternType() == AccessRule.PatternType.LITERAL ? rule.pattern() : "*";
         return client.may(rule.operation(), rule.resourceType(), name);
     }

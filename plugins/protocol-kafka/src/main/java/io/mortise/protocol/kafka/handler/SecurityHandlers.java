@@ -33,9 +33,7 @@ public final class SecurityHandlers {
                         audited(context, new AlterClientQuotasHandler(quotas)))
                 .add(
                         Api.DESCRIBE_USER_SCRAM_CREDENTIALS,
-                        aside(
-                                context,
-                                new DescribeUserScramCredentialsHandler(security.access().users())))
+                        aside(context, new DescribeUserScramCredentialsHandler(security)))
                 .add(
                         Api.ALTER_USER_SCRAM_CREDENTIALS,
                         audited(context, new AlterUserScramCredentialsHandler(security)));

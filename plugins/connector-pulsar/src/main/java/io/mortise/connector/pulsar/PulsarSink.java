@@ -66,6 +66,12 @@ final class PulsarSink implements SinkConnector {
         return settings.flag("deduplication") ? Guarantee.EXACTLY_ONCE : Guarantee.AT_LEAST_ONCE;
     }
 
+    /** Offsets are the sequence numbers then, and Pulsar drops a lower one as a repeat. */
+    @Override
+    public boolean needsOffsetOrder(Settings settings) {
+        return settings.flag("deduplication");
+    }
+
     @Override
     public SinkTask task(TaskContext context) {
         return new PulsarSinkTask(context);

@@ -107,6 +107,34 @@ class PulsarPipelineTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOpenTransactionHoldsBackOnlyASinkWithDeduplication(boolean deduplication)
+            throws Exception {
+        String topic = "open-" + deduplication;
+        String settings =
+                "{\"service.url\": \"%s\", \"deduplication\": %s}"
+                        .formatted(pulsar.url(), deduplication);
+        try (ConnectorBroker broker = ConnectorBroker.start(data, "connector-pulsar")) {
+            broker.topic(topic, 1);
+            broker.publish(topic + "/k", "first");
+            try (var producer = broker.beginTransaction(topic, "k", "open", 600_000)) {
+                broker.publish(topic + "/k", "plain");
+                broker.connector("out", "connector-pulsar", topic, settings);
+                List<String> meanwhile =
+                        deduplication ? List.of("k=first") : List.of("k=first", "k=plain");
+                assertThat(values(topic, meanwhile.size())).isEqualTo(meanwhile);
+
+                producer.commitTransaction();
+            }
+            assertThat(values(topic, 3))
+                    .isEqualTo(
+                            deduplication
+                                    ? List.of("k=first", "k=open", "k=plain")
+                                    : List.of("k=first", "k=plain", "k=open"));
+        }
+    }
+
     @Test
     void partitionsThatAreAddedAreRead() throws Exception {
         String settings =

@@ -5,8 +5,6 @@ package io.mortise.connections;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.Principal;
-import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.ChannelConfig;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 
@@ -50,11 +48,7 @@ public final class ServedLoops<L extends ServedLoops.Member> {
 
     /** Prepares the buffers of an accepted connection. On its loop, which is the answer. */
     public L accept(Connection connection) {
-        ChannelConfig config = connection.channel().config();
-        // Its buffers are copied by address; the adaptive ones make an object for each copy, which
-        // costs a small delivery four times as much.
-        config.setAllocator(PooledByteBufAllocator.DEFAULT);
-        config.setWriteBufferWaterMark(WRITE_BUFFER);
+        connection.channel().config().setWriteBufferWaterMark(WRITE_BUFFER);
         return loops.computeIfAbsent(connection.channel().eventLoop(), make);
     }
 

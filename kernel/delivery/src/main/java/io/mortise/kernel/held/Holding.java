@@ -43,6 +43,12 @@ final class Holding {
     /** So often somebody looks whether the clock was set. */
     private static final long LOOK_MILLIS = 1_000;
 
+    /**
+     * The least time between two turns. A batch costs two forces and four records whatever it
+     * holds, so what becomes due in quick succession leaves together.
+     */
+    private static final long GATHER_MILLIS = 10;
+
     private final DeliveryServices services;
     private final Supplier<CompletionStage<Long>> producerIds;
     private final Executor always;
@@ -57,6 +63,7 @@ final class Holding {
     private final Map<PartitionKey, Outlet> outlets = new HashMap<>();
     private @Nullable Registration timer;
     private long timerMillis = Long.MAX_VALUE;
+    private long turnedMillis;
     private boolean closed;
 
     Holding(
@@ -211,10 +218,12 @@ final class Holding {
             timer = null;
         }
         timerMillis = timed.isEmpty() ? Long.MAX_VALUE : timed.first().dueMillis;
-        if (timerMillis <= nowMillis()) {
+        long now = nowMillis();
+        long gathering = Math.min(turnedMillis + GATHER_MILLIS - now, GATHER_MILLIS);
+        long wait = Math.clamp(Math.max(timerMillis - now, gathering), 0, LOOK_MILLIS);
+        if (wait == 0) {
             lane.execute(this::turn);
         } else if (!timed.isEmpty()) {
-            long wait = Math.min(timerMillis - nowMillis(), LOOK_MILLIS);
             timer =
                     services.scheduler()
                             .schedule(
@@ -231,6 +240,9 @@ final class Holding {
             Outlet outlet = outlet(entry.partition);
             outlet.add(entry);
             fed.add(outlet);
+        }
+        if (!fed.isEmpty()) {
+            turnedMillis = now;
         }
         fed.forEach(Outlet::next);
         arm();

@@ -117,8 +117,7 @@ final class Claim {
             channel.unsafe().closeForcibly();
             return;
         }
-        var buffers = new ReadBuffers();
-        channel.config().setRecvByteBufAllocator(buffers);
+        ReadBuffers buffers = ReadBuffers.of(channel);
         channel.pipeline().addLast(new Opening(entrance, buffers));
         plugin().adopt(channel);
     }

@@ -165,8 +165,7 @@ final class Port {
         }
 
         private void look(Channel child, List<Claim> takers) {
-            var buffers = new ReadBuffers();
-            child.config().setRecvByteBufAllocator(buffers);
+            ReadBuffers buffers = ReadBuffers.of(child);
             child.pipeline().addLast(new Looking(takers, buffers));
             accepting
                     .register(child)

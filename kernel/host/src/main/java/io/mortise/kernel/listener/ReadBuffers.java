@@ -4,7 +4,9 @@ package io.mortise.kernel.listener;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
@@ -22,6 +24,17 @@ final class ReadBuffers implements RecvByteBufAllocator {
             new AdaptiveRecvByteBufAllocator(512, 2048, 64 << 10);
 
     private final SwitchingHandle handle = new SwitchingHandle((ExtendedHandle) FIRST.newHandle());
+
+    /** Sets up the buffers of an accepted channel that is on no loop yet. */
+    static ReadBuffers of(Channel channel) {
+        // Netty's default, the adaptive allocator, makes an object for each copy between buffers,
+        // and with a heap of up to 512 MB takes every buffer over 16 KB from the system and zeroes
+        // it.
+        channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
+        var buffers = new ReadBuffers();
+        channel.config().setRecvByteBufAllocator(buffers);
+        return buffers;
+    }
 
     @Override
     @SuppressWarnings("deprecation") // the interface still names it

@@ -20,6 +20,9 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
     /** What a ClientHello begins with, where the upper half of a length is expected. */
     private static final int TLS_HANDSHAKE = 0x1603;
 
+    /** A frame's buffer is at most so many times what has arrived of it; each growth is a copy. */
+    private static final long GROWTH = 4;
+
     private final int maxFrameBytes;
     private @Nullable ByteBuf partial;
     private boolean failed;
@@ -89,8 +92,7 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         int count = Math.min(missing, from.readableBytes());
         if (to.writableBytes() < count) {
             int needed = to.readableBytes() + count;
-            to.capacity(
-                    Math.min(to.readableBytes() + missing, Math.max(2 * to.capacity(), needed)));
+            to.capacity((int) Math.min(to.readableBytes() + (long) missing, GROWTH * needed));
         }
         to.writeBytes(from, count);
     }

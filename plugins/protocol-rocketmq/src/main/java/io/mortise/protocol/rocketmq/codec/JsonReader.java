@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -122,11 +123,11 @@ public final class JsonReader {
     }
 
     private int hex() {
-        int digit = Character.digit(next(), 16);
-        if (digit < 0) {
+        byte digit = next();
+        if (!HexFormat.isHexDigit(digit)) {
             throw malformed();
         }
-        return digit;
+        return HexFormat.fromHexDigit(digit);
     }
 
     private @Nullable Object literal() {

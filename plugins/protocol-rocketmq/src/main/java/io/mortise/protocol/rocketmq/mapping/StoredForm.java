@@ -11,6 +11,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.zip.CRC32;
 
@@ -27,10 +29,20 @@ public final class StoredForm {
     private static final int BORN_HOST_V6 = 1 << 4;
     private static final int STORE_HOST_V6 = 1 << 5;
     private static final int IPV4_BYTES = 4;
+    private static final int MAX_HEAD_BYTES = 112;
 
     private final CRC32 checksum = new CRC32();
+
+    /** What comes before a body, gathered: each write to a ByteBuf has checks of its own. */
+    private final ByteBuffer head = ByteBuffer.allocate(MAX_HEAD_BYTES);
+
     private final Topic topic;
-    private final byte[] name;
+    private final String name;
+    private final int magic;
+
+    /** The name behind its length. */
+    private final byte[] sizedName;
+
     private final byte[] storeAddress;
     private final int storePort;
     private final byte[] brokerProperties;
@@ -41,7 +53,16 @@ public final class StoredForm {
      */
     public StoredForm(Topic topic, String name, InetSocketAddress storeHost, String clusterName) {
         this.topic = topic;
-        this.name = name.getBytes(UTF_8);
+        this.name = name;
+        byte[] bytes = name.getBytes(UTF_8);
+        boolean isLong = bytes.length > Byte.MAX_VALUE;
+        this.magic = isLong ? MAGIC_LONG_TOPIC : MAGIC;
+        byte[] sized =
+                ByteBuffer.allocate(Short.BYTES + bytes.length)
+                        .putShort((short) bytes.length)
+                        .put(bytes)
+                        .array();
+        this.sizedName = isLong ? sized : Arrays.copyOfRange(sized, 1, sized.length);
         this.storeAddress = storeHost.getAddress().getAddress();
         this.storePort = storeHost.getPort();
         this.brokerProperties =
@@ -57,7 +78,7 @@ public final class StoredForm {
     }
 
     public String topicName() {
-        return new String(name, UTF_8);
+        return name;
     }
 
     /** Writes a message of the log, of any protocol. */
@@ -103,33 +124,33 @@ public final class StoredForm {
             long storeMillis,
             ByteBuf own,
             ByteBuf body) {
-        int start = out.writerIndex();
         int bornBytes = own.getByte(MessageMapping.ADDRESS_BYTES);
         int systemFlag =
                 own.getByte(MessageMapping.SYSTEM_FLAG)
                         | (bornBytes > IPV4_BYTES ? BORN_HOST_V6 : 0)
                         | (storeAddress.length > IPV4_BYTES ? STORE_HOST_V6 : 0);
-        boolean longTopic = name.length > Byte.MAX_VALUE;
-        out.writeInt(0).writeInt(longTopic ? MAGIC_LONG_TOPIC : MAGIC).writeInt(checksum(body));
-        out.writeInt(partition).writeInt(own.getInt(MessageMapping.FLAG));
-        out.writeLong(offset).writeLong(position).writeInt(systemFlag);
-        out.writeLong(own.getLong(MessageMapping.BORN_MILLIS));
-        out.writeBytes(own, MessageMapping.ADDRESS, bornBytes + Integer.BYTES);
-        out.writeLong(storeMillis).writeBytes(storeAddress).writeInt(storePort);
-        out.writeInt(own.getInt(MessageMapping.RECONSUME_TIMES));
-        out.writeLong(0); // the half message that it came from
-        out.writeInt(body.readableBytes())
-                .writeBytes(body, body.readerIndex(), body.readableBytes());
-        if (longTopic) {
-            out.writeShort(name.length);
-        } else {
-            out.writeByte(name.length);
+        int bodyBytes = body.readableBytes();
+        head.clear().putInt(0).putInt(magic).putInt(checksum(body));
+        head.putInt(partition).putInt(own.getInt(MessageMapping.FLAG));
+        head.putLong(offset).putLong(position).putInt(systemFlag);
+        head.putLong(own.getLong(MessageMapping.BORN_MILLIS));
+        for (int i = 0; i <= bornBytes; i += Integer.BYTES) { // the address, and then the port
+            head.putInt(own.getInt(MessageMapping.ADDRESS + i));
         }
+        head.putLong(storeMillis).put(storeAddress).putInt(storePort);
+        head.putInt(own.getInt(MessageMapping.RECONSUME_TIMES));
+        head.putLong(0); // the half message that it came from
+        head.putInt(bodyBytes);
+
         int from = MessageMapping.propertiesIndex(own);
-        int length = own.writerIndex() - from;
-        out.writeBytes(name).writeShort(length + brokerProperties.length);
-        out.writeBytes(own, from, length).writeBytes(brokerProperties);
-        out.setInt(start, out.writerIndex() - start);
+        int ownBytes = own.writerIndex() - from;
+        int propertyBytes = ownBytes + brokerProperties.length;
+        head.putInt(
+                0, head.position() + bodyBytes + sizedName.length + Short.BYTES + propertyBytes);
+        out.writeBytes(head.array(), 0, head.position());
+        out.writeBytes(body, body.readerIndex(), bodyBytes);
+        out.writeBytes(sizedName).writeShort(propertyBytes);
+        out.writeBytes(own, from, ownBytes).writeBytes(brokerProperties);
     }
 
     private int checksum(ByteBuf body) {

@@ -36,7 +36,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class RocketMqLoad {
     private static final int THREADS = 16;
-    private static final int RETRIES = 200;
+    private static final int RETRIES = 500;
+    private static final int RETRIES_OF_WARM_UP = 100;
     private static final byte[] BODY = new byte[1024];
 
     private final String broker;
@@ -78,8 +79,12 @@ final class RocketMqLoad {
         producer.setSendMsgTimeout(30_000);
         producer.start();
         long sent = sends("sends", () -> producer.send(new Message("sends", BODY)));
-        for (int run = 0; run <= runs; run++) {
-            consume(run == 0 ? "warm-up" : "push", "sends", "push-" + run, sent);
+        long warm = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUpSeconds);
+        for (int pass = 0; System.nanoTime() < warm; pass++) {
+            consume("warm-up", "sends", "warm-up-" + pass, sent);
+        }
+        for (int run = 0; run < runs; run++) {
+            consume("push", "sends", "push-" + run, sent);
         }
         long committed =
                 sends(
@@ -150,11 +155,14 @@ final class RocketMqLoad {
         consumer.shutdown();
     }
 
-    /** Each message fails once. Its retry is due after 10 s, whether it is sent back or popped. */
+    /**
+     * Each message fails once. Its retry is due after 10 s, whether it is sent back or popped. The
+     * first ones are not counted: the client loads its classes while it sends them back.
+     */
     private void retries(String topic, boolean pop) throws Exception {
-        Map<String, Long> due = new ConcurrentHashMap<>();
+        Map<Integer, Long> due = new ConcurrentHashMap<>();
         var lateNanos = new ConcurrentLinkedQueue<Long>();
-        var left = new CountDownLatch(RETRIES);
+        var left = new CountDownLatch(RETRIES_OF_WARM_UP + RETRIES);
         DefaultMQPushConsumer consumer = consumer(topic, topic);
         if (pop) {
             admin.setMessageRequestMode(broker, topic, topic, MessageRequestMode.POP, 8, 3000);
@@ -167,20 +175,21 @@ final class RocketMqLoad {
                 (MessageListenerConcurrently)
                         (batch, _) -> {
                             long now = System.nanoTime();
+                            int number = Integer.parseInt(batch.getFirst().getKeys());
                             Long dueNanos =
-                                    due.putIfAbsent(
-                                            batch.getFirst().getKeys(),
-                                            now + TimeUnit.SECONDS.toNanos(10));
+                                    due.putIfAbsent(number, now + TimeUnit.SECONDS.toNanos(10));
                             if (dueNanos == null) {
                                 return ConsumeConcurrentlyStatus.RECONSUME_LATER;
                             }
-                            lateNanos.add(now - dueNanos);
+                            if (number >= RETRIES_OF_WARM_UP) {
+                                lateNanos.add(now - dueNanos);
+                            }
                             left.countDown();
                             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
                         });
         consumer.start();
-        for (int i = 0; i < RETRIES; i++) {
-            producer.send(new Message(topic, "", "key-" + i, BODY));
+        for (int i = 0; i < RETRIES_OF_WARM_UP + RETRIES; i++) {
+            producer.send(new Message(topic, "", Integer.toString(i), BODY));
             Thread.sleep(10);
         }
         await(left, topic);

@@ -1,9 +1,9 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# RocketMQ's remoting client beside Apache RocketMQ, 1 KB, 8 queues: synchronous sends and transactions of 16 threads, each WARMUP (15) s and then
-# RUNS times SECONDS_EACH (4) s; new groups that read what was sent; how late retries come. Sourced by bench/run.
-warmup=${WARMUP:-15} seconds=${SECONDS_EACH:-4}
+# RocketMQ's remoting client beside Apache RocketMQ, 1 KB, 8 queues: synchronous sends and transactions of 16 threads, each WARMUP (50) s and then
+# RUNS times SECONDS_EACH (4) s; new groups that read what was sent, after as long a warm-up; how late retries come. Sourced by bench/run.
+warmup=${WARMUP:-50} seconds=${SECONDS_EACH:-4}
 rocketmq_libs=$root/bench/target/peers/rocketmq
 peer_name_port=29976 peer_broker_port=29911
 

@@ -64,6 +64,9 @@ final class SinkReader {
 
     private volatile LogPosition safe;
 
+    /** Where it began: of a transaction that reaches further back, no hold knew. */
+    private final long began;
+
     /**
      * @param byOffset see {@link io.mortise.spi.connector.SinkConnector#needsOffsetOrder}
      * @param letters whose the partition's records are; null if they are no dead letters
@@ -81,6 +84,7 @@ final class SinkReader {
         this.letters = letters;
         this.name = new SinkPartition(partition.topic().name(), partition.index());
         this.safe = log.position();
+        this.began = neededFrom();
     }
 
     SinkPartition name() {
@@ -182,9 +186,16 @@ final class SinkReader {
     }
 
     private void lost(long from, long to) {
-        if (to > partition.logStartOffset()) { // what retention takes is said by who holds it
+        if (to > partition.logStartOffset()) {
             LOG.warn(
                     "{}: records {} to {} are damaged and are not carried",
+                    partition.logId(),
+                    from,
+                    to - 1);
+        } else if (from < began) { // what else retention takes is said by who holds it
+            LOG.warn(
+                    "{}: a transaction's records among {} to {} went by retention before they were"
+                            + " carried",
                     partition.logId(),
                     from,
                     to - 1);

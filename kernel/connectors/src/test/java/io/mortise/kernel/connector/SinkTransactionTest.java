@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
 /** Sinks over a partition that transactions write to. */
@@ -135,6 +138,34 @@ class SinkTransactionTest {
         }
 
         awaitTexts("before", "plain", "open", "plain", "last");
+    }
+
+    @Test
+    void saysWhatRetentionTookOfATransactionWhileItWasAway() throws Exception {
+        write(log(), 1, "k", "gone");
+        write(log(), 1, "k", "left");
+        node.append("t", 0, "plain");
+        start(Map.of());
+        awaitTexts("plain");
+        awaitPosition(3);
+        node.runtime.close();
+        end(log(), 1, true);
+        node.append("t", 0, "last");
+        var deleted = new CompletableFuture<Boolean>();
+        log().advanceStart(1, Runnable::run, refusal -> deleted.complete(refusal == null));
+        assertThat(deleted.get()).isTrue();
+
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger(SinkReader.class.getName());
+        logger.setFilter(line -> lines.add(line.getMessage()));
+        try {
+            restart();
+
+            awaitTexts("plain", "left", "last");
+            assertThat(lines).singleElement().asString().contains("among 0 to 0 went by retention");
+        } finally {
+            logger.setFilter(null);
+        }
     }
 
     @Test

@@ -38,7 +38,7 @@ final class BundleTest {
     }
 
     @Test
-    void thereAreTwelveOfThem() {
+    void noneIsLeftOut() {
         assertThat(Shipped.bundles()).hasSize(13);
     }
 

@@ -367,4 +367,45 @@ class OtherProtocolsTest {
                     .containsAllEntriesOf(Map.of("KEYS", "eu/new", "CORRELATION_ID", "c-3"));
         }
     }
+
+    @Test
+    void aTopicsDelayHoldsForEveryKindOfSendAndForTheHttpApi() throws Exception {
+        RocketBroker.administer(
+                broker,
+                "POST",
+                "/api/v1/topics",
+                "{\"name\": \"slow\", \"partitions\": 1, \"configs\": {\"delivery.delay.ms\":"
+                        + " \"500\"}}");
+        DefaultMQProducer producer = clients.producer();
+        var transactional =
+                clients.transactional(
+                        "slow-transactions",
+                        _ -> LocalTransactionState.COMMIT_MESSAGE,
+                        _ -> LocalTransactionState.COMMIT_MESSAGE);
+        Map<String, Long> sentMillis = new HashMap<>();
+
+        sentMillis.put("one", System.currentTimeMillis());
+        producer.send(message("slow", "one"));
+        sentMillis.put("first", System.currentTimeMillis());
+        sentMillis.put("second", System.currentTimeMillis());
+        producer.send(List.of(message("slow", "first"), message("slow", "second")));
+        sentMillis.put("half", System.currentTimeMillis());
+        transactional.sendMessageInTransaction(message("slow", "half"), null);
+        sentMillis.put("http", System.currentTimeMillis());
+        RocketBroker.administer(
+                broker,
+                "POST",
+                "/api/v1/messages",
+                "{\"topic\": \"slow\", \"partition\": 0, \"value\": \"http\"}");
+
+        clients.read("slow-readers", "slow").texts(5); // until they are due
+        assertThat(readByKafka("slow", 5))
+                .allSatisfy(
+                        it ->
+                                assertThat(it.timestamp())
+                                        .isGreaterThanOrEqualTo(sentMillis.get(it.value()) + 500))
+                .extracting(ConsumerRecord::value)
+                .containsExactlyInAnyOrderElementsOf(sentMillis.keySet())
+                .containsSubsequence("one", "first", "second");
+    }
 }

@@ -128,7 +128,8 @@ public final class BackupRun {
 
     private long write(BackupWriter out) throws IOException {
         out.frame(BackupFormat.ABOUT, source.about().encode());
-        for (BrokerTopic topic : topics(true)) { // one after the other: none refers to another
+        // What refers to messages is taken before them: after a restore they come again at worst.
+        for (BrokerTopic topic : topics(true)) {
             copy(out, ends(List.of(topic)));
         }
         copy(out, ends(topics(false)));

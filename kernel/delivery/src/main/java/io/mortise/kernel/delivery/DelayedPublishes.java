@@ -25,7 +25,7 @@ import java.util.List;
  * publisher stops reading until they are durable. Used on one loop.
  */
 final class DelayedPublishes {
-    private static final String OWNER = "publishers";
+    static final String OWNER = "publishers";
 
     private final HeldMessages held;
     private final LoopTurn turn;

@@ -12,6 +12,8 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AckLevel;
+import io.mortise.spi.broker.HeldMessage;
+import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.record.Header;
@@ -19,7 +21,9 @@ import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.util.ReferenceCountUtil;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +43,7 @@ public final class DirectPublisher {
     private final Clock clock;
     private final ByteBufAllocator buffers;
     private final Executor loop;
+    private final @Nullable HeldMessages held;
 
     /** Refuses while {@code open} is false. */
     public DirectPublisher(LoopContexts contexts, DeliveryServices services, BooleanSupplier open) {
@@ -46,6 +51,7 @@ public final class DirectPublisher {
         this.open = open;
         this.clock = services.clock();
         this.buffers = services.buffers();
+        this.held = services.held();
         this.loop = new SerialExecutor(services.scheduler()::execute);
     }
 
@@ -96,7 +102,7 @@ public final class DirectPublisher {
 
     /**
      * Appends, unjudged, a record that no address leads to: one without a value, with a key that is
-     * no text, or to a partition of the caller's choice.
+     * no text, or to a partition of the caller's choice. The topic's delay holds for it.
      *
      * @param partition -1: as Kafka's clients place the key
      * @param value taken; null: the record has none
@@ -124,21 +130,35 @@ public final class DirectPublisher {
                 partition >= 0
                         ? partition
                         : Murmur2.partition(placed, 0, placed.length, topic.partitionCount());
+        var writer = new PartitionWriter(new LoopTurn(loop, buffers), topic, index);
+        if (held != null && writer.delayMillis() > 0) {
+            byte[] bytes = value == null ? null : ByteBufUtil.getBytes(value);
+            ReferenceCountUtil.release(value);
+            var message =
+                    HeldMessage.of(key, bytes, headers, clock.wallMillis() + writer.delayMillis());
+            held.hold(DelayedPublishes.OWNER, topic, index, message)
+                    .whenComplete(
+                            (_, failed) ->
+                                    complete(
+                                            answer,
+                                            new Place(),
+                                            failed == null ? null : TopicRoutes.refusal(failed)));
+            return;
+        }
         ByteBuf encoded = Unpooled.buffer();
         headers.forEach(it -> HeaderEncoder.write(encoded, it.name(), it.value()));
         var place = new Place();
-        new PartitionWriter(new LoopTurn(loop, buffers), topic, index)
-                .append(
-                        clock.wallMillis(),
-                        placed,
-                        0,
-                        key == null ? -1 : key.length,
-                        value,
-                        encoded,
-                        headers.size(),
-                        AckLevel.DURABLE,
-                        refusal -> complete(answer, place, refusal),
-                        place);
+        writer.append(
+                clock.wallMillis(),
+                placed,
+                0,
+                key == null ? -1 : key.length,
+                value,
+                encoded,
+                headers.size(),
+                AckLevel.DURABLE,
+                refusal -> complete(answer, place, refusal),
+                place);
         if (value != null) {
             value.release();
         }

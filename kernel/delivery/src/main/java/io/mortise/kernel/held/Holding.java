@@ -37,6 +37,7 @@ import java.util.function.Supplier;
  */
 final class Holding {
     private static final int REMEMBERED_NUMBERS = 8;
+    private static final int REMEMBERED_SOURCES = 100_000;
     private static final long REMEMBERED_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -156,7 +157,14 @@ final class Holding {
         var source = new Source(log.nextOffset(), now, numbers);
         state.sources.put(key, source);
         log.add(now, key, HeldRecords.encode(source));
-        while (state.sources.firstEntry().getValue().usedMillis() < now - REMEMBERED_MILLIS) {
+        forgetOldSources(now);
+    }
+
+    private void forgetOldSources(long now) {
+        while (state.sources.size() > REMEMBERED_SOURCES
+                || (!state.sources.isEmpty()
+                        && state.sources.firstEntry().getValue().usedMillis()
+                                < now - REMEMBERED_MILLIS)) {
             log.add(now, state.sources.pollFirstEntry().getKey(), null);
         }
     }
@@ -262,6 +270,7 @@ final class Holding {
     void appended(PartitionKey to, List<Entry> entries) {
         entries.forEach(this::drop);
         log.add(nowMillis(), HeldRecords.appendKey(to), null);
+        forgetOldSources(nowMillis());
         log.commit();
         log.keepFrom(state.firstNeeded(log.nextOffset()));
     }

@@ -64,6 +64,11 @@ public final class Delays {
         return delay > 0 ? nowMillis + delay : 0;
     }
 
+    /** How long a topic delays the messages that name no time of their own, in milliseconds. */
+    static long ofTopic(Topic topic) {
+        return Long.parseLong(topic.config(HeldMessages.DELAY_CONFIG));
+    }
+
     /** 0 if there is none of that name. */
     static long number(Map<String, String> properties, String name) {
         String text = properties.get(name);

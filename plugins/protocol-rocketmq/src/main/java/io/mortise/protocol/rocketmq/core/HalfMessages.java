@@ -199,7 +199,12 @@ public final class HalfMessages {
         caller.require(Operation.WRITE, ResourceType.TOPIC, pending.topic.name());
         undecided.remove(id);
         HeldMessages held = broker.heldMessages();
-        return (commit ? held.release(Delays.OWNER, id, 0) : held.cancel(Delays.OWNER, id))
+        return (commit
+                        ? held.release(
+                                Delays.OWNER,
+                                id,
+                                pending.heldMillis + Delays.ofTopic(pending.topic))
+                        : held.cancel(Delays.OWNER, id))
                 .whenComplete(
                         (_, failure) -> {
                             if (failure != null) {

@@ -258,10 +258,15 @@ public final class Sender {
             Catalog.checkQueue(topic, queueId);
             if (!waitedForTopic && topic.partition(queueId) == null) {
                 waitFor(topic.opened());
-            } else if (dueMillis == 0) {
-                append(topic);
+                return;
+            }
+            long delayMillis = dueMillis == 0 ? Delays.ofTopic(topic) : 0;
+            if (delayMillis > 0) {
+                hold(topic, services.clock().wallMillis() + delayMillis);
+            } else if (dueMillis != 0) {
+                hold(topic, dueMillis);
             } else {
-                hold(topic, messages.getFirst());
+                append(topic);
             }
         }
 
@@ -280,10 +285,12 @@ public final class Sender {
                     loop);
         }
 
-        private void hold(Topic topic, RocketMessage message) {
-            boolean half = dueMillis == HeldMessage.UNDECIDED;
+        private void hold(Topic topic, long untilMillis) {
+            RocketMessage message = messages.getFirst();
+            boolean half = untilMillis == HeldMessage.UNDECIDED;
             boolean timer =
                     !half
+                            && dueMillis != 0
                             && !message.properties().containsKey(Properties.DELAY_LEVEL)
                             && Names.groupOf(name) == null;
             String messageId = message.properties().get(Properties.UNIQUE_KEY);
@@ -296,7 +303,10 @@ public final class Sender {
                                             Delays.OWNER,
                                             topic,
                                             queueId,
-                                            MessageMapping.held(message, dueMillis));
+                                            messages.stream()
+                                                    .map(it -> MessageMapping.held(it, untilMillis))
+                                                    .toList(),
+                                            null);
             messages = List.of();
             held.whenCompleteAsync(
                     (id, failure) -> {

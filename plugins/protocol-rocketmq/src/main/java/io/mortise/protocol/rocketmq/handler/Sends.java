@@ -180,7 +180,7 @@ final class Sends {
             return MessageIds.text(
                     request.connection().storeHost(),
                     sent.held()
-                            ? MessageIds.held(sent.offset())
+                            ? MessageIds.held(sent.offset() + index)
                             : MessageIds.position(
                                     sent.topic(), sent.partition(), sent.offset() + index));
         }

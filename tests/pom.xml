@@ -341,31 +341,15 @@
     <build>
         <plugins>
             <plugin>
-                <!-- InstallsTest has a JVM of its own: a static buffer of Netty that an earlier test has made keeps leak records, and they hold plugins' classes. -->
+                <!-- Leaks are found and reported with where the buffer was made, but without its last accesses: those records hold the classes on their
+                     stacks, so a static buffer of Netty's HTTP/2 would keep uninstalled plugins. To see them: -Dio.netty.leakDetection.targetRecords=4 -->
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>default-test</id>
-                        <configuration>
-                            <excludes>
-                                <exclude>**/*$*</exclude>
-                                <exclude>**/rocketmq/grpc/InstallsTest.java</exclude>
-                            </excludes>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <id>installs</id>
-                        <goals>
-                            <goal>test</goal>
-                        </goals>
-                        <configuration>
-                            <includes>
-                                <include>**/rocketmq/grpc/InstallsTest.java</include>
-                            </includes>
-                        </configuration>
-                    </execution>
-                </executions>
+                <configuration>
+                    <systemPropertyVariables>
+                        <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
+                    </systemPropertyVariables>
+                </configuration>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>

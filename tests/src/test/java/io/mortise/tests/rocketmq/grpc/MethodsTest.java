@@ -47,6 +47,7 @@ import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.SyncLiteSubscriptionRequest;
 import apache.rocketmq.v2.SystemProperties;
+import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.UpdateOffsetRequest;
 
 import io.mortise.spi.testing.Await;
@@ -55,6 +56,7 @@ import io.mortise.tests.process.KafkaRead;
 import org.apache.rocketmq.shaded.com.google.protobuf.ByteString;
 import org.apache.rocketmq.shaded.com.google.protobuf.util.Durations;
 import org.apache.rocketmq.shaded.com.google.protobuf.util.Timestamps;
+import org.apache.rocketmq.shaded.io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
@@ -483,6 +486,48 @@ class MethodsTest {
                                                 admin.examineConsumerConnectionInfo(
                                                         "beating", bed.brokerAddress))
                                 != null);
+    }
+
+    @Test
+    void aGoodbyeLeavesTheTelemetryStreamToTheClient() throws Exception {
+        RawClient leaving = connect();
+        var answers = new LinkedBlockingQueue<Object>();
+        StreamObserver<TelemetryCommand> commands =
+                MessagingServiceGrpc.newStub(leaving.stub.getChannel())
+                        .telemetry(
+                                new StreamObserver<>() {
+                                    @Override
+                                    public void onNext(TelemetryCommand answer) {
+                                        answers.add(answer.getCommandCase());
+                                    }
+
+                                    @Override
+                                    public void onError(Throwable failure) {
+                                        answers.add(failure);
+                                    }
+
+                                    @Override
+                                    public void onCompleted() {
+                                        answers.add("end");
+                                    }
+                                });
+        var settings = TelemetryCommand.newBuilder();
+        settings.getSettingsBuilder().setClientType(ClientType.PRODUCER);
+        commands.onNext(settings.build());
+        assertThat(answers.take()).hasToString("SETTINGS");
+
+        assertThat(
+                        leaving.stub
+                                .notifyClientTermination(
+                                        NotifyClientTerminationRequest.getDefaultInstance())
+                                .getStatus()
+                                .getCode())
+                .isEqualTo(Code.OK);
+
+        commands.onNext(settings.build());
+        assertThat(answers.take()).hasToString("SETTINGS");
+        commands.onCompleted();
+        assertThat(answers.take()).isEqualTo("end");
     }
 
     @Test

@@ -231,11 +231,11 @@ final class ClientSession implements HalfMessages.Checker {
                         });
     }
 
-    /** The client is gone. */
+    /** The client is gone. Its telemetry stream is left open: clients take its end for a fault. */
     void end() {
         consuming.close();
         holder.releaseAll();
-        endTelemetry();
+        detach();
     }
 
     void endTelemetry() {

@@ -276,6 +276,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         long now = services.clock().nanoTime();
         for (ClientSession each : List.copyOf(sessions.values())) {
             if (now - each.seenNanos() > TimeUnit.SECONDS.toNanos(SILENCE_SECONDS)) {
+                each.endTelemetry();
                 end(each);
             }
         }

@@ -3,9 +3,9 @@
 package io.mortise.tests.rocketmq.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import io.mortise.spi.testing.Await;
-import io.mortise.tests.amqp.ForeignProgram;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -14,30 +14,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
- * RocketMQ's own example programs and mqadmin, unchanged, get from Mortise what they get from
+ * RocketMQ's own example programs, mqadmin and its 5.x client get from Mortise what they get from
  * RocketMQ.
  */
 @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 @Timeout(value = 1800, unit = TimeUnit.SECONDS)
 class BesideRocketMqTest {
-    private static final Path ROOT = Path.of(System.getProperty("mortise.root"));
-    private static final String LIBS = ROOT.resolve("bench/target/peers/rocketmq").toString();
     private static final String EXAMPLES = "org.apache.rocketmq.example.";
     private static final String SENT = "sendStatus=(\\w+)";
 
@@ -47,52 +41,41 @@ class BesideRocketMqTest {
     @TempDir Path folder;
 
     @Test
-    void sameResults() throws Exception {
-        ForeignProgram.run(folder, "", peer("fetch", LIBS).toArray(String[]::new));
-        String home = folder.resolve("rocketmq").toString();
-        try (GrpcBroker bed = GrpcBroker.start(folder.resolve("mortise"));
-                var aside = Executors.newSingleThreadExecutor()) {
-            var running = aside.submit(new Session(bed.broker.port("rocketmq"))::run);
-            int port = freePort();
-            ForeignProgram.run(
-                    folder,
-                    "",
-                    peer("start", LIBS, home, "" + port, "" + freePort()).toArray(String[]::new));
-            Map<String, List<String>> theirs = new Session(port).run();
-            Map<String, List<String>> ours = running.get();
-
-            theirs.forEach(
-                    (step, result) ->
-                            assertThat(ours.get(step)).as(step).isNotEmpty().isEqualTo(result));
-        } finally {
-            ForeignProgram.run(folder, "", peer("stop", home).toArray(String[]::new));
+    void examplesAndMqadmin() throws Exception {
+        try (var peer = new RocketMqPeer(folder);
+                GrpcBroker bed = GrpcBroker.start(folder.resolve("mortise"))) {
+            assertSame(
+                    new Session(bed.broker.port("rocketmq"))::run,
+                    new Session(peer.nameServerPort)::run);
         }
     }
 
-    private static List<String> peer(String... arguments) {
-        Stream<String> script =
-                Stream.of(
-                        "env",
-                        "JAVA=" + Path.of(System.getProperty("java.home"), "bin/java"),
-                        "ROCKETMQ_HEAP=512m",
-                        "ROCKETMQ_JAVA_OPTS=-XX:TieredStopAtLevel=1",
-                        "ROCKETMQ_CONF=transactionTimeOut=500\ntransactionCheckInterval=500",
-                        "bash",
-                        ROOT.resolve("bench/peers/rocketmq.sh").toString());
-        return Stream.concat(script, Stream.of(arguments)).toList();
+    @Test
+    void anApplicationOfGrpc() throws Exception {
+        try (var peer = new RocketMqPeer(folder);
+                GrpcClients theirs = peer.clients();
+                GrpcBroker bed = GrpcBroker.start(folder.resolve("mortise"))) {
+            assertSame(new GrpcApplication(bed)::run, new GrpcApplication(theirs)::run);
+        }
     }
 
-    /** RocketMQ's broker also takes the port two below its own. */
-    private static int freePort() throws IOException {
-        while (true) {
-            try (var own = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                    var _ =
-                            new ServerSocket(
-                                    own.getLocalPort() - 2, 1, InetAddress.getLoopbackAddress())) {
-                return own.getLocalPort();
-            } catch (BindException taken) {
-                // another one, then
-            }
+    /** Runs both side by side; each gives its results by step. */
+    private static void assertSame(
+            Callable<Map<String, List<String>>> mortise,
+            Callable<Map<String, List<String>>> rocketMq)
+            throws Exception {
+        try (var aside = Executors.newSingleThreadExecutor()) {
+            var running = aside.submit(mortise);
+            Map<String, List<String>> theirs = rocketMq.call();
+            Map<String, List<String>> ours = running.get();
+            assertSoftly(
+                    softly ->
+                            theirs.forEach(
+                                    (step, result) ->
+                                            softly.assertThat(ours.get(step))
+                                                    .as(step)
+                                                    .isNotEmpty()
+                                                    .isEqualTo(result)));
         }
     }
 
@@ -189,10 +172,8 @@ class BesideRocketMqTest {
             final Process process;
 
             Tool(String... arguments) throws IOException {
-                List<String> command = new ArrayList<>(peer("tool", LIBS, "" + port));
-                command.addAll(List.of(arguments));
                 process =
-                        new ProcessBuilder(command)
+                        new ProcessBuilder(RocketMqPeer.tool(port, arguments))
                                 .redirectErrorStream(true)
                                 .redirectOutput(output.toFile())
                                 .start();

@@ -48,6 +48,7 @@ class GrpcClients implements AutoCloseable {
     private final String endpoints;
     private final List<AutoCloseable> clients = new CopyOnWriteArrayList<>();
     private @Nullable DefaultMQAdminExt admin;
+    private volatile boolean tls = true;
 
     GrpcClients(String nameServer, String brokerAddress, String endpoints) {
         this.nameServer = nameServer;
@@ -94,9 +95,17 @@ class GrpcClients implements AutoCloseable {
         }
     }
 
+    /** Holds for the clients that are made from now on. */
+    void withoutTls() {
+        tls = false;
+    }
+
     /** As the client is by default: with TLS. */
     ClientConfigurationBuilder configuration() {
-        return ClientConfiguration.newBuilder().setEndpoints(endpoints).setRequestTimeout(PATIENCE);
+        return ClientConfiguration.newBuilder()
+                .setEndpoints(endpoints)
+                .enableSsl(tls)
+                .setRequestTimeout(PATIENCE);
     }
 
     RawClient raw() {

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -27,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +47,7 @@ class ExactlyOnceKillTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final List<String> WORDS =
             List.of("all", "streams", "lead", "to", "kafka", "or", "mortise");
+    private static final int TRANSACTION_SIZE = 200;
     private static final Pattern COPIED_SOME = Pattern.compile("totalProcessed.:[1-9]");
 
     private Path home;
@@ -185,21 +189,46 @@ class ExactlyOnceKillTest {
         return count;
     }
 
-    /** The copier aborts a third of its transactions at random, and copies those again. */
     @Test
     void theCopierCopiesEachRecordOnce() throws Exception {
-        int transactions = DEEP ? 200 : 20;
-        int size = 200;
-        List<String> records =
-                IntStream.range(0, transactions * size).mapToObj(it -> "" + it).toList();
-        clients.create("original", 1);
         clients.create("copy", 3);
+        List<String> records = copy("copy", DEEP ? 200 : 20, DEEP ? 10 : 3);
+        assertThat(sorted(clients.committed("copy"))).isEqualTo(records);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    void aTopicWithADelayGetsEachRecordOnceAndInOrder() throws Exception {
+        var topic =
+                new NewTopic("later", 1, (short) 1).configs(Map.of("delivery.delay.ms", "2000"));
+        clients.admin.createTopics(List.of(topic)).all().get();
+        List<String> records = new ArrayList<>(copy("later", 40, 6));
+        clients.admin.fenceProducers(List.of("later")).all().get(); // its last one is complete
         try (var producer = clients.producer(Map.of())) {
-            records.forEach(it -> producer.send(new ProducerRecord<>("original", it, it)));
+            TransactionClients.send(producer, "later", 0, "last");
+            records.add("last");
         }
-        int lives = DEEP ? 10 : 3;
+        await("all are due", () -> clients.committed("later").contains("last"));
+        assertThat(clients.committed("later")).isEqualTo(records);
+    }
+
+    /**
+     * Has the copier copy numbers into a topic, while it and the broker are killed in turn. It
+     * aborts a third of its transactions at random, and copies those again. Its group and its
+     * transactional id are named as the topic.
+     */
+    private List<String> copy(String topic, int transactions, int lives) throws Exception {
+        List<String> records =
+                IntStream.range(0, transactions * TRANSACTION_SIZE)
+                        .mapToObj(it -> "" + it)
+                        .toList();
+        var original = new TopicPartition("original-of-" + topic, 0);
+        clients.create(original.topic(), 1);
+        try (var producer = clients.producer(Map.of())) {
+            records.forEach(it -> producer.send(new ProducerRecord<>(original.topic(), it, it)));
+        }
         for (int life = 1; life < lives; life++) {
-            try (var copier = copier(size, records.size() / lives)) {
+            try (var copier = copier(original.topic(), topic, records.size() / lives)) {
                 awaitOf(
                         copier,
                         "it has copied some",
@@ -210,32 +239,29 @@ class ExactlyOnceKillTest {
                 }
             }
             // The next one asks for its offsets first, and would wait for the time-out.
-            clients.admin.fenceProducers(List.of("copier")).all().get();
+            clients.admin.fenceProducers(List.of(topic)).all().get();
         }
-        var original = new TopicPartition("original", 0);
-        try (var copier = copier(size, records.size())) {
+        try (var copier = copier(original.topic(), topic, records.size())) {
             await("the copier ends", () -> !copier.alive());
-            assertThat(clients.stableOffset("copiers", original))
+            assertThat(clients.stableOffset(topic, original))
                     .as(copier.tail())
                     .isEqualTo(records.size());
         }
-        assertThat(
-                        clients.committed("copy").stream()
-                                .mapToInt(Integer::parseInt)
-                                .sorted()
-                                .mapToObj(it -> "" + it)
-                                .toList())
-                .isEqualTo(records);
+        return records;
     }
 
-    private JavaProcess copier(int transactionSize, int most) throws IOException {
+    private static List<String> sorted(List<String> numbers) {
+        return numbers.stream().sorted(Comparator.comparingInt(Integer::parseInt)).toList();
+    }
+
+    private JavaProcess copier(String from, String to, int most) throws IOException {
         String options =
                 """
-                --broker-list %s --input-topic original --input-partition 0 --output-topic copy
-                --consumer-group copiers --transactional-id copier --enable-random-aborts
+                --broker-list %s --input-topic %s --input-partition 0 --output-topic %s
+                --consumer-group %s --transactional-id %s --enable-random-aborts
                 --transaction-size %d --max-messages %d
                 """
-                        .formatted(clients.bootstrap, transactionSize, most);
+                        .formatted(clients.bootstrap, from, to, to, to, TRANSACTION_SIZE, most);
         return run(
                 List.of(),
                 "org.apache.kafka.tools.TransactionalMessageCopier",

@@ -6,6 +6,7 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
+import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.runtime.StorageFile;
 import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.StorageProblem;
@@ -45,7 +46,13 @@ final class EngineRecovery implements CommitFile.Visitor {
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
+    /** An own file may cost three forces, and a disk does many at once in the time of one. */
+    private static final int MOST_THREADS = 16;
+
+    private static final int LOGS_OF_A_THREAD = 16;
+
     private final FileLayer files;
+    private final Scheduler scheduler;
     private final CommitLog commit;
     private final Packs packs;
     private final Map<Long, LogSeed> seeds = new HashMap<>();
@@ -57,8 +64,10 @@ final class EngineRecovery implements CommitFile.Visitor {
     /** Up to where the frames of the file that is read say that it was forced. */
     private long forcedEnd;
 
-    EngineRecovery(FileLayer files, CommitLog commit, Packs packs, DamageLog damage) {
+    EngineRecovery(
+            FileLayer files, Scheduler scheduler, CommitLog commit, Packs packs, DamageLog damage) {
         this.files = files;
+        this.scheduler = scheduler;
         this.packs = packs;
         this.damage = damage;
         this.commit = commit;
@@ -339,11 +348,16 @@ final class EngineRecovery implements CommitFile.Visitor {
 
     private void recoverLogs() throws IOException {
         Map<Long, TreeSet<Long>> extents = extentFiles();
-        var cut = new ArrayList<SegmentLog>();
+        int moreThreads = Math.min(MOST_THREADS, extents.size() / LOGS_OF_A_THREAD);
+        var recoveries = new ArrayList<LogRecovery>();
         for (LogSeed seed : seeds.values()) {
             TreeSet<Long> bases = extents.computeIfAbsent(seed.number, key -> new TreeSet<>());
-            var recovery = new LogRecovery(files, seed, bases, lost, damage);
-            SegmentLog log = recovery.run();
+            recoveries.add(new LogRecovery(files, seed, bases, lost, damage));
+        }
+        ParallelTasks.run(recoveries, scheduler, moreThreads);
+        var cut = new ArrayList<SegmentLog>();
+        for (LogRecovery recovery : recoveries) {
+            SegmentLog log = recovery.log();
             logs.add(log);
             if (recovery.hasStale()) {
                 commit.write(Frame.TRUNCATE, log.number, log.endOffset, NOTHING);
@@ -376,7 +390,9 @@ final class EngineRecovery implements CommitFile.Visitor {
                 bases.add(name.baseOffset());
             }
         }
-        SegmentLog log = new LogRecovery(files, broken.kept(), bases, lost, damage).run();
+        var recovery = new LogRecovery(files, broken.kept(), bases, lost, damage);
+        recovery.run();
+        SegmentLog log = recovery.log();
         if (log.broken == null) {
             for (long base : bases) {
                 files.delete(new Name(log.number, base).path());

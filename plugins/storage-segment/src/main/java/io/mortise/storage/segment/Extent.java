@@ -32,6 +32,7 @@ final class Extent {
     private static final long FIRST_ALLOCATION = 256 << 10;
     private static final long STEP = 1 << 20;
     private static final long GREATEST_AHEAD = 4 << 20;
+    private static final int[] NOT_MARKED = {};
 
     final Name name;
     final Overlay overlay = new Overlay();
@@ -44,6 +45,12 @@ final class Extent {
 
     /** Below this position the index has one entry only: recovery did not look there. */
     int coarseEnd;
+
+    /** The offset at {@link #coarseEnd}. */
+    long coarseEndOffset;
+
+    /** Where batches begin, as the marks said that recovery found; in no order. */
+    int[] marked = NOT_MARKED;
 
     /** Zeros and copies are not written at the same time. */
     final ReentrantLock fileLock = new ReentrantLock();
@@ -231,6 +238,15 @@ final class Extent {
     /** Whether the index does not say yet where the batch with that offset lies. */
     boolean isCoarseAt(long offset) {
         return coarseEnd > 0 && requireIndex().positions[requireIndex().floor(offset)] < coarseEnd;
+    }
+
+    /** The last of {@link #marked} below {@code position}; 0 if there is none. */
+    int markedBefore(int position) {
+        int last = 0;
+        for (int each : marked) {
+            last = each < position ? Math.max(last, each) : last;
+        }
+        return last;
     }
 
     /** Loads the index of a sealed extent. */

@@ -25,29 +25,74 @@ final class IndexBuilder {
     private IndexBuilder() {}
 
     /**
-     * Indexes the part of an extent that recovery trusted without a look. Under the log's lock: it
-     * happens once after a restart, for at most one extent's bytes.
+     * Indexes the part of an extent that recovery trusted without a look, back to where {@code
+     * offset} lies. A start replays the end of every log, which must not cost a whole extent each.
+     * Nor must retention's look at the first batch, which needs no index. Under the log's lock:
+     * after a restart, for at most one extent's bytes.
      */
-    static void refine(FileLayer files, Extent extent) throws IOException {
-        SparseIndex coarse = extent.requireIndex();
-        var finer = new SparseIndex(extent.coarseEnd / SparseIndex.BLOCK + coarse.count);
-        var passed = new BitSet();
-        var file = extent.open(files).file();
-        var walk = new BatchWalk(file, ExtentFile.DATA, 0, extent.baseOffset());
-        while (walk.position() < extent.coarseEnd) {
-            // The bytes are at hand: no reader has to come back. A header is believed with its
-            // batch.
-            if (walk.peek(extent.coarseEnd)
-                    && walk.verify()
-                    && extent.epochs.allow(walk.position(), walk.leaderEpoch())) {
-                int before = finer.count;
-                finer.batch(walk.offset(), walk.position());
-                passed.set(finer.count - 1, finer.count > before || passed.get(before - 1));
-                walk.advance();
-            } else if (!passDamage(walk, file, finer, extent)) {
-                break;
+    static void refine(FileLayer files, Extent extent, long offset) throws IOException {
+        while (offset > extent.baseOffset() && extent.isCoarseAt(offset)) {
+            StorageFile file = extent.open(files).file();
+            int from = extent.markedBefore(extent.coarseEnd);
+            if (from == 0 || !refineEnd(file, extent, from)) {
+                refineAll(file, extent);
             }
         }
+    }
+
+    /**
+     * False unless good batches lead from there to the offset at which the coarse part ends: that
+     * bears out the base offset of the first, which its CRC does not cover.
+     */
+    private static boolean refineEnd(StorageFile file, Extent extent, int from) throws IOException {
+        var walk = new BatchWalk(file, ExtentFile.DATA, from, extent.baseOffset());
+        walk.bound(extent.coarseEnd);
+        if (!walk.peekPastGap(extent.coarseEnd)) {
+            return false;
+        }
+        long first = walk.offset();
+        var finer = new SparseIndex(2);
+        finer.add(extent.baseOffset(), 0);
+        finer.add(first, from);
+        var passed = new BitSet();
+        passed.set(1);
+        indexGood(walk, extent, finer, passed);
+        if (walk.position() != extent.coarseEnd || walk.offset() != extent.coarseEndOffset) {
+            return false;
+        }
+        putInPlace(extent, finer, passed);
+        extent.coarseEnd = from;
+        extent.coarseEndOffset = first;
+        return true;
+    }
+
+    private static void refineAll(StorageFile file, Extent extent) throws IOException {
+        int blocks = extent.coarseEnd / SparseIndex.BLOCK + extent.requireIndex().count;
+        var finer = new SparseIndex(blocks);
+        var passed = new BitSet();
+        var walk = new BatchWalk(file, ExtentFile.DATA, 0, extent.baseOffset());
+        do {
+            indexGood(walk, extent, finer, passed);
+        } while (walk.position() < extent.coarseEnd && passDamage(walk, file, finer, extent));
+        putInPlace(extent, finer, passed);
+    }
+
+    /** The bytes are at hand: no reader has to come back. A header is believed with its batch. */
+    private static void indexGood(BatchWalk walk, Extent extent, SparseIndex finer, BitSet passed)
+            throws IOException {
+        while (walk.peek(extent.coarseEnd)
+                && walk.verify()
+                && extent.epochs.allow(walk.position(), walk.leaderEpoch())) {
+            int before = finer.count;
+            finer.batch(walk.offset(), walk.position());
+            passed.set(finer.count - 1, finer.count > before || passed.get(before - 1));
+            walk.advance();
+        }
+    }
+
+    /** Adds the entries behind the coarse part, and makes it the extent's index. */
+    private static void putInPlace(Extent extent, SparseIndex finer, BitSet passed) {
+        SparseIndex coarse = extent.requireIndex();
         passed.clear(Math.max(0, finer.count - 1)); // it may go on behind what was looked at
         for (int i = 0; i < coarse.count; i++) {
             if (coarse.positions[i] >= extent.coarseEnd) {

@@ -117,9 +117,7 @@ final class LogReader {
             if (extent.size == 0) {
                 return SegmentSlice.empty(offset, Math.min(limit, extent.endOffset));
             }
-            if (extent.isCoarseAt(offset)) {
-                IndexBuilder.refine(files, extent);
-            }
+            IndexBuilder.refine(files, extent, offset);
             LogSlice staged = staged(log, extent, offset, limit, maxBytes);
             if (staged != null) {
                 return staged;

@@ -32,7 +32,7 @@ import java.util.TreeSet;
  * frame has it, otherwise from the own file; where neither goes on, the log ends. Sealed extents
  * are trusted, others from the checkpoint's cut on read and checked.
  */
-final class LogRecovery {
+final class LogRecovery implements Runnable {
     private static final int GREATEST_VIRTUAL = 64 << 20;
 
     private final FileLayer files;
@@ -51,6 +51,9 @@ final class LogRecovery {
 
     /** Own bytes from here to {@link #fileEnd} are as they were written: a mark passes. */
     private int passedFrom;
+
+    /** No mark and no checkpoint tells of own bytes from here on. */
+    private int markedEnd;
 
     /** As the last mark has them. */
     private EpochRuns claimedEpochs = EpochRuns.NONE;
@@ -76,8 +79,12 @@ final class LogRecovery {
         log.leaderEpoch = seed.leaderEpoch;
     }
 
-    /** The log; the names of files that it does not use are left in the set of bases. */
-    SegmentLog run() {
+    /**
+     * The names of files that the log does not use are left in the set of bases. Those of different
+     * logs may run at the same time.
+     */
+    @Override
+    public void run() {
         try {
             walk();
             finish();
@@ -91,6 +98,10 @@ final class LogRecovery {
             log.unrecovered = new Unrecovered(seed);
             bases.clear();
         }
+    }
+
+    /** After {@link #run}. */
+    SegmentLog log() {
         return log;
     }
 
@@ -402,6 +413,7 @@ final class LogRecovery {
     /** Up to where marks and checkpoint vouch for own bytes. */
     private int vouchedEnd(Extent extent, StorageFile opened) throws IOException {
         List<Mark> marks = Mark.read(opened, extent.name);
+        extent.marked = marks.stream().mapToInt(Mark::from).toArray();
         claimedEnd = 0;
         claimedEpochs = EpochRuns.NONE;
         int end = seed.cut.extentBase() == extent.baseOffset() ? seed.cut.position() : 0;
@@ -414,6 +426,7 @@ final class LogRecovery {
             extent.markSequence = Math.max(extent.markSequence, mark.sequence());
         }
         forcedEnd = end;
+        markedEnd = Math.max(end, claimedEnd);
         for (Mark mark : marks) {
             if (mark.from() < mark.to() && mark.from() < mark.durable()) {
                 forcedEnd = Math.min(forcedEnd, mark.from()); // a copy to before them
@@ -442,6 +455,7 @@ final class LogRecovery {
                 && cut.position() <= fileEnd) {
             extent.requireIndex().add(extent.baseOffset(), 0);
             extent.coarseEnd = cut.position();
+            extent.coarseEndOffset = cut.offset();
             extent.epochs = claimedEpochs.cut(cut.position());
             extent.size = cut.position();
             extent.endOffset = cut.offset();
@@ -524,18 +538,17 @@ final class LogRecovery {
             long end = (long) ExtentFile.DATA + ownEnd;
             boolean changed = own.size() > end;
             if (changed || ownEnd > extent.coarseEnd) {
-                if (own.size() < end) {
-                    own.truncate(end); // damaged: zeros stand for what is not there any more
-                }
-                // The bytes first: the marks vouch for them.
-                Rewrite.force(own, forcedEnd == 0 ? 0 : ExtentFile.DATA + forcedEnd, end);
+                forceOwnBytes(own, extent, end); // first: the marks vouch for them
                 extent.markSequence =
                         Mark.settle(own, extent.name, extent.markSequence, ownEnd, extent.epochs);
                 extent.settledEnd = ownEnd;
                 if (changed) {
+                    if (markedEnd > ownEnd) {
+                        own.force(); // or an old mark might outlive the bytes that it tells of
+                    }
                     own.truncate(end);
-                    own.force();
                 }
+                own.force();
             }
             extent.touchedEnd = ownEnd;
             extent.writtenEnd = ownEnd;
@@ -543,6 +556,18 @@ final class LogRecovery {
             own.close();
         }
         file = null;
+    }
+
+    /** Those below the checkpoint's cut are durable, whichever copies old marks still tell of. */
+    private void forceOwnBytes(StorageFile own, Extent extent, long end) throws IOException {
+        boolean shorter = own.size() < end;
+        if (shorter) {
+            own.truncate(end); // damaged: zeros stand for what is not there any more
+        }
+        int durable = Math.max(forcedEnd, extent.coarseEnd);
+        if (shorter || durable < ownEnd) {
+            Rewrite.force(own, durable == 0 ? 0 : ExtentFile.DATA + durable, end);
+        }
     }
 
     /** Nobody knows whether the header of a file without own bytes is on the disk. */

@@ -92,7 +92,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage {
             var commit = new CommitLog(files, context.random(), settings, metrics);
             var damage = new DamageLog(metrics);
             var packs = new Packs(files, context.random(), settings, damage);
-            var recovery = new EngineRecovery(files, commit, packs, damage);
+            var recovery = new EngineRecovery(files, context.scheduler(), commit, packs, damage);
             recovery.run();
             var engine =
                     new SegmentEngine(

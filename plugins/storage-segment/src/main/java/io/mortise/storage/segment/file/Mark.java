@@ -59,7 +59,7 @@ public record Mark(
 
     /**
      * Has all marks say that own bytes end at {@code end}, where the file is about to be cut: none
-     * is left that says more. All before the extent is durable. Durable when this returns.
+     * is left that says more. All before the extent is durable. Nothing is forced.
      *
      * @return the last mark's sequence
      */
@@ -68,7 +68,6 @@ public record Mark(
         for (int i = 1; i <= SECTORS; i++) {
             new Mark(sequence + i, true, end, end, 0, 0, 0, epochs).write(file, name);
         }
-        file.force();
         return sequence + SECTORS;
     }
 

@@ -100,18 +100,10 @@ final class LogReplay {
                 return next;
             }
             for (LogSlice.Part part : slice.parts()) {
-                replay(state, SliceBytes.of(part));
+                HeaderWalk.over(part, (batches, at) -> replay(state, batches, at));
             }
             bytes += slice.sizeInBytes();
             return slice.nextOffset();
-        }
-    }
-
-    private void replay(PartitionState state, ByteBuffer batches) {
-        int at = batches.position();
-        while (at < batches.limit()) {
-            replay(state, batches, at);
-            at += BatchHeader.sizeInBytes(batches, at);
         }
     }
 

@@ -22,6 +22,12 @@ final class SliceBytes {
         };
     }
 
+    /** At most {@code maxBytes} of a region, {@code from} bytes past its beginning. */
+    static ByteBuffer of(LogSlice.Region region, int from, int maxBytes) throws IOException {
+        int length = Math.min(maxBytes, region.length() - from);
+        return read(region.file(), region.position() + from, length);
+    }
+
     static ByteBuffer of(FetchedBatches.Part part) throws IOException {
         return switch (part) {
             case FetchedBatches.Memory memory -> memory.bytes().nioBuffer();

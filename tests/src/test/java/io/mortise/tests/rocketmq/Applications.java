@@ -500,9 +500,12 @@ public final class Applications implements AutoCloseable {
     public void signs() throws Exception {
         try (var ann = new RocketClients(address, RocketClients.signing("ann", "ann-secret"))) {
             DefaultMQProducer producer = ann.producer();
-            String id = producer.send(message("signed")).getMsgId();
+            String id =
+                    producer.send(new Message(name, "t", "k", "signed".getBytes(UTF_8))).getMsgId();
             assertThat(ann.read(name, name).texts(1)).containsExactly("signed");
             assertThat(text(producer.viewMessage(name, id))).isEqualTo("signed");
+            assertThat(producer.queryMessage(name, "k", 1, 0, Long.MAX_VALUE).getMessageList())
+                    .hasSize(1);
             assertThatThrownBy(() -> producer.send(RocketClients.message("other", "x")))
                     .hasStackTraceContaining("user 'ann' has no permission to write topic 'other'");
         }

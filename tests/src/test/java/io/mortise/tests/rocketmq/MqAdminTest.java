@@ -16,20 +16,16 @@ import io.mortise.spi.testing.Await;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
-import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.tools.command.MQAdminStartup;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 
-/** mqadmin's own commands, run in this JVM. */
+/** mqadmin's own commands. */
 class MqAdminTest {
     private static @Nullable EmbeddedBroker broker;
     private static @Nullable RocketClients clients;
@@ -46,28 +42,11 @@ class MqAdminTest {
         broker.close();
         clients = null;
         broker = null;
-        System.clearProperty(MixAll.NAMESRV_ADDR_PROPERTY);
     }
 
     /** What it prints; {@code ADDRESS} stands for the broker's. */
     private static String mqadmin(String line) {
-        PrintStream out = System.out;
-        PrintStream err = System.err;
-        var printed = new ByteArrayOutputStream();
-        var both = new PrintStream(printed, true, UTF_8);
-        System.setOut(both);
-        System.setErr(both);
-        try {
-            MQAdminStartup.main0(
-                    (line + " -n ADDRESS")
-                            .replace("ADDRESS", RocketBroker.address(broker))
-                            .split(" ", -1),
-                    RocketClients.signing("nobody", "has-users"));
-        } finally {
-            System.setOut(out);
-            System.setErr(err);
-        }
-        return printed.toString(UTF_8);
+        return MqAdmin.run(RocketBroker.address(broker), line);
     }
 
     @Test

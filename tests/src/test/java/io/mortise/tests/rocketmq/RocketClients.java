@@ -97,21 +97,23 @@ final class RocketClients implements AutoCloseable {
             throws Exception {
         return start(
                 new TransactionMQProducer(group, hook),
-                it ->
-                        it.setTransactionListener(
-                                new TransactionListener() {
-                                    @Override
-                                    public LocalTransactionState executeLocalTransaction(
-                                            Message message, Object argument) {
-                                        return local.apply(message);
-                                    }
+                it -> it.setTransactionListener(listener(local, check)));
+    }
 
-                                    @Override
-                                    public LocalTransactionState checkLocalTransaction(
-                                            MessageExt message) {
-                                        return check.apply(message);
-                                    }
-                                }));
+    static TransactionListener listener(
+            Function<Message, LocalTransactionState> local,
+            Function<MessageExt, LocalTransactionState> check) {
+        return new TransactionListener() {
+            @Override
+            public LocalTransactionState executeLocalTransaction(Message message, Object argument) {
+                return local.apply(message);
+            }
+
+            @Override
+            public LocalTransactionState checkLocalTransaction(MessageExt message) {
+                return check.apply(message);
+            }
+        };
     }
 
     DefaultMQPushConsumer push(String group, Setup<DefaultMQPushConsumer> setup) throws Exception {

@@ -9,7 +9,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.spi.testing.Await;
 
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -32,10 +35,13 @@ class SignaturesTest {
               - {name: ann, signingSecret: ann-secret}
               - {name: bob, signingSecret: bob-secret}
               - {name: eve, signingSecret: eve-secret}
+              - {name: joe, signingSecret: joe-secret}
             rules:
               - {principal: "User:ann", patternType: prefix, pattern: signs}
               - {principal: "User:ann", resource: group, patternType: prefix, pattern: signs}
               - {principal: "User:bob", resource: group, pattern: bobs}
+              - {principal: "User:joe", pattern: signs3, operation: read}
+              - {principal: "User:joe", resource: group, pattern: joes, operation: read}
             """;
 
     private static @Nullable EmbeddedBroker broker;
@@ -44,7 +50,10 @@ class SignaturesTest {
     static void start(@TempDir Path data) throws Exception {
         broker =
                 RocketBroker.builder(data, "", "auth-builtin")
-                        .config("security: {anonymous: false}")
+                        .config(
+                                "security: {anonymous: false}\nplugins: {protocol-rocketmq: {"
+                                        + RocketBroker.QUICK
+                                        + "}}")
                         .users(UsersFile.read("users.yaml", USERS))
                         .start();
     }
@@ -65,6 +74,45 @@ class SignaturesTest {
     @EnumSource
     void clientsSign(Release release) throws Throwable {
         release.run("signs", RocketBroker.address(broker));
+    }
+
+    @Test
+    void whoMayOnlyReadRetriesAndGivesUp() throws Exception {
+        try (var wire = new WireClient(broker.port("rocketmq"));
+                var joe =
+                        new RocketClients(
+                                RocketBroker.address(broker),
+                                RocketClients.signing("joe", "joe-secret"))) {
+            wire.call(signed("ann", 310, "a=p b=signs3 e=0", "poison"));
+            joe.push(
+                    "joes",
+                    it -> {
+                        it.setMaxReconsumeTimes(1);
+                        it.subscribe("signs3", "*");
+                        it.registerMessageListener(
+                                (MessageListenerConcurrently)
+                                        (_, _) -> ConsumeConcurrentlyStatus.RECONSUME_LATER);
+                    });
+            Await.until(
+                    "dead letters",
+                    () ->
+                            RocketBroker.administer(broker, "GET", "/api/v1/topics", "")
+                                    .contains("rocketmq.dlq.joes"));
+
+            // As an orderly consumer gives up: by a send, in the name of the client's own producer.
+            assertThat(
+                            wire.call(
+                                            signed(
+                                                    "joe",
+                                                    310,
+                                                    "a=CLIENT_INNER_PRODUCER b=%RETRY%joes e=0 j=2"
+                                                            + " l=1",
+                                                    "x"))
+                                    .getCode())
+                    .isZero();
+            assertThat(wire.call(signed("joe", 310, "a=joes b=signs3 e=0", "x")).getCode())
+                    .isEqualTo(ResponseCode.NO_PERMISSION);
+        }
     }
 
     @Test

@@ -39,6 +39,7 @@ public final class Handlers implements Handler, Registration {
                         () -> {
                             broker.sample();
                             remoting.locks().forgetExpired();
+                            remoting.clients().forgetSilentConsumers();
                         },
                         SWEEP_NANOS);
     }

@@ -14,6 +14,8 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.protocol.ConnectedClient;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +30,11 @@ import java.util.stream.Stream;
 
 /** Which clients are in which groups. Any thread. */
 public final class Clients {
+    private static final Logger LOG = LoggerFactory.getLogger(Clients.class);
     private static final int MAX_GROUPS_OF_CONNECTION = 10_000;
+
+    /** As in RocketMQ; clients send a heartbeat every 30 seconds. */
+    private static final long MAX_SILENT_MILLIS = 120_000;
 
     private final Services services;
     private final Memberships consumers = new Memberships();
@@ -84,9 +90,44 @@ public final class Clients {
     public synchronized void consuming(GroupId group, Member member) {
         if (!member.connection().ending()) {
             Member before = consumers.put(group, member);
+            if (before == null) {
+                warnOfTwin(group, member);
+            }
             if (before == null
                     || !before.subscriptions().keySet().equals(member.subscriptions().keySet())) {
                 changed(group);
+            }
+        }
+    }
+
+    /** Clients divide the queues by their ids, and cannot tell that they share one. */
+    private void warnOfTwin(GroupId group, Member member) {
+        for (Member other : consumers.of(group).values()) {
+            if (!other.connection().equals(member.connection())
+                    && other.clientId().equals(member.clientId())
+                    && !member.broadcasting()) {
+                LOG.warn(
+                        "The consumers at {} and {} have one client id in RocketMQ's group '{}':"
+                            + " both get the same messages. Give each an instanceName of its own",
+                        other.connection().address(),
+                        member.connection().address(),
+                        group.name());
+                return;
+            }
+        }
+    }
+
+    /**
+     * Drops the consumers that heartbeats name no more. One that has stopped without saying so
+     * would keep its queues for as long as other clients use its connection.
+     */
+    public synchronized void forgetSilentConsumers() {
+        long oldest = services.clock().wallMillis() - MAX_SILENT_MILLIS;
+        for (GroupId group : List.copyOf(consumers.byGroup.keySet())) {
+            for (Member member : List.copyOf(consumers.of(group).values())) {
+                if (member.seenMillis() < oldest) {
+                    stoppedConsuming(group, member.connection());
+                }
             }
         }
     }

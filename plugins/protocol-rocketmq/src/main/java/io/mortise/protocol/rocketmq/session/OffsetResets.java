@@ -41,7 +41,8 @@ public final class OffsetResets {
 
     /** A consumer's commit. */
     public synchronized void commit(GroupId group, Topic topic, int partition, long offset) {
-        if (untold.isEmpty() || !untold.containsKey(new Key(group, topic.id(), partition))) {
+        Long reset = untold.isEmpty() ? null : untold.get(new Key(group, topic.id(), partition));
+        if (reset == null || !holds(group, topic, partition, reset)) {
             offsets.commit(group, topic, partition, offset);
         }
     }
@@ -50,6 +51,11 @@ public final class OffsetResets {
     public long take(GroupId group, Topic topic, int partition) {
         Long offset =
                 untold.isEmpty() ? null : untold.remove(new Key(group, topic.id(), partition));
-        return offset == null ? -1 : offset;
+        return offset != null && holds(group, topic, partition, offset) ? offset : -1;
+    }
+
+    /** Not once the group has popped on from there, or was deleted. */
+    private boolean holds(GroupId group, Topic topic, int partition, long offset) {
+        return offsets.get(group, topic, partition) == offset;
     }
 }

@@ -10,19 +10,20 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.HashMap;
 
 /** Single requests on a socket, in frames that RocketMQ's own classes make and read. */
 final class WireClient implements AutoCloseable {
-    private final Socket socket;
-    private final DataInputStream in;
+    private final Socket socket = new Socket();
+    private final int port;
 
+    /** Connects with its first bytes: the broker does not wait long for those. */
     WireClient(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        this.port = port;
         socket.setSoTimeout(60_000);
         socket.setTcpNoDelay(true);
-        in = new DataInputStream(socket.getInputStream());
     }
 
     /**
@@ -52,10 +53,14 @@ final class WireClient implements AutoCloseable {
     }
 
     void write(byte[] bytes) throws IOException {
+        if (!socket.isConnected()) {
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        }
         socket.getOutputStream().write(bytes);
     }
 
     RemotingCommand read() throws IOException, RemotingCommandException {
+        var in = new DataInputStream(socket.getInputStream());
         byte[] frame = new byte[in.readInt()];
         in.readFully(frame);
         return RemotingCommand.decode(frame);

@@ -13,10 +13,31 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The 4.x and 5.x remoting clients, unchanged. */
 class RemotingClientsTest {
+    /** Methods of {@link Applications}. */
+    static final List<String> APPLICATIONS =
+            List.of(
+                    "sendsInEveryForm",
+                    "usesBinaryHeaders",
+                    "usesTls",
+                    "filters",
+                    "pullsAndWaits",
+                    "pullsLitely",
+                    "rebalances",
+                    "broadcasts",
+                    "retriesThenGivesUp",
+                    "consumesInOrder",
+                    "delays",
+                    "transacts",
+                    "requestsAndReplies",
+                    "queries",
+                    "keepsNamespacesApart",
+                    "traces");
+
     private static @Nullable EmbeddedBroker broker;
 
     @BeforeAll
@@ -31,23 +52,7 @@ class RemotingClientsTest {
     }
 
     static Stream<Arguments> applications() {
-        return Stream.of(
-                        "sendsInEveryForm",
-                        "usesBinaryHeaders",
-                        "usesTls",
-                        "filters",
-                        "pullsAndWaits",
-                        "pullsLitely",
-                        "rebalances",
-                        "broadcasts",
-                        "retriesThenGivesUp",
-                        "consumesInOrder",
-                        "delays",
-                        "transacts",
-                        "requestsAndReplies",
-                        "queries",
-                        "keepsNamespacesApart",
-                        "traces")
+        return APPLICATIONS.stream()
                 .flatMap(
                         name ->
                                 Stream.of(Release.values())

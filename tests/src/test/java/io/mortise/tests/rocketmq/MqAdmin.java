@@ -11,7 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 
 /** mqadmin's own commands, run in this JVM, one at a time. */
-final class MqAdmin {
+final class MqAdmin extends MQAdminStartup {
     private MqAdmin() {}
 
     /** What it prints; {@code ADDRESS} stands for the name server's. */
@@ -28,7 +28,8 @@ final class MqAdmin {
         System.setOut(both);
         System.setErr(both);
         try {
-            MQAdminStartup.main0(line.split(" ", -1), RocketClients.signing("nobody", "has-users"));
+            SUB_COMMANDS.clear(); // some keep the clients of their last run
+            main0(line.split(" ", -1), RocketClients.signing("nobody", "has-users"));
         } finally {
             System.setOut(out);
             System.setErr(err);

@@ -174,7 +174,7 @@ public final class Applications implements AutoCloseable {
                                 .texts(2))
                 .containsExactly("x_1", "last");
         assertThatThrownBy(() -> selected("-wrong", MessageSelector.bySql("n >")))
-                .hasMessageContaining("SQL92 expression");
+                .hasMessageContaining("CODE: 23 ");
     }
 
     private Inbox selected(String suffix, MessageSelector selector) throws Exception {

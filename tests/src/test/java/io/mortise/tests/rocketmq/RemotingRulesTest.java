@@ -284,6 +284,14 @@ class RemotingRulesTest {
                     .isEqualTo(ResponseCode.PULL_NOT_FOUND);
             assertThat(wire.call(11, PULL + "consumerGroup=second", "").getRemark())
                     .contains("maxSubscriptionGroups");
+            assertThat(
+                            wire.call(
+                                            46,
+                                            "",
+                                            "{'subscriptionData':{'subString':'n"
+                                                    + " >','expressionType':'SQL92'}}")
+                                    .getRemark())
+                    .contains("SQL92 expression");
             assertThat(wire.call(310, "a=p b=t e=0", "x".repeat(101)).getRemark())
                     .contains("maxMessageSize");
             assertThat(wire.call(310, "a=p b=t e=0 f=1", "not zlib").getRemark())

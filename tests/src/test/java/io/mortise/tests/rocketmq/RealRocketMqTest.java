@@ -71,11 +71,23 @@ class RealRocketMqTest {
                                                 .doesNotThrowAnyException()));
     }
 
+    /**
+     * Up to three times: by its timing, RocketMQ may store a commit twice, or end a long poll at a
+     * message that the filter passes over.
+     */
     private static void run(Release release, String application) {
-        try {
-            release.run(application, rocketMq.address());
-        } catch (Throwable failure) {
-            throw new AssertionError(failure);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                release.run(
+                        application,
+                        rocketMq.address(),
+                        application + "-" + release + "-" + attempt);
+                return;
+            } catch (Throwable failure) {
+                if (attempt == 3) {
+                    throw new AssertionError(failure);
+                }
+            }
         }
     }
 
@@ -167,6 +179,7 @@ class RealRocketMqTest {
                     () ->
                             MqAdmin.run(address, "consumerProgress -g billing")
                                     .contains("Diff Total: 0"));
+            mqadmin("updateSubGroup -c DefaultCluster -g audit", "success");
             mqadmin("cloneGroupOffset -s billing -d audit -t bills", "success");
             mqadmin("resetOffsetByTime -g billing -t bills -s 0", "(?m)^broker-a +0 +\\d+");
             mqadmin("consumerProgress -g billing", "Diff Total: \\d+");

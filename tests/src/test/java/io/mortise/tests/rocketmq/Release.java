@@ -26,11 +26,16 @@ enum Release {
 
     /** Runs the method of that name against a name server. */
     void run(String application, String address) throws Throwable {
+        run(application, address, application + "-" + this);
+    }
+
+    /** The same with another name for its topic and group. */
+    void run(String application, String address, String name) throws Throwable {
         Class<?> type = loader.loadClass(Applications.class.getName());
         try (var instance =
                 (AutoCloseable)
                         type.getConstructor(String.class, String.class)
-                                .newInstance(address, application + "-" + this)) {
+                                .newInstance(address, name)) {
             type.getMethod(application).invoke(instance);
         } catch (InvocationTargetException failed) {
             throw failed.getCause();

@@ -38,9 +38,6 @@ import java.util.logging.Logger;
 
 /** Situations in which users of RocketMQ have reported faults. */
 class ReportedFaultsTest {
-    private static final String HEARTBEAT =
-            "{'clientID':'%s','consumerDataSet':[{'groupName':'%s','consumeType':'PUSH','messageModel':'Clustering','subscriptionDataSet':[]}]}";
-
     private static @Nullable EmbeddedBroker broker;
     private static @Nullable RocketClients clients;
     private static @Nullable DefaultMQProducer producer;
@@ -87,7 +84,11 @@ class ReportedFaultsTest {
 
     private static void heartbeat(WireClient wire, String clientId, String group) throws Exception {
         assertThat(
-                        wire.call(RequestCode.HEART_BEAT, "", HEARTBEAT.formatted(clientId, group))
+                        wire.call(
+                                        RequestCode.HEART_BEAT,
+                                        "",
+                                        "{'clientID':'%s','consumerDataSet':[{'groupName':'%s','consumeType':'PUSH','messageModel':'Clustering','subscriptionDataSet':[]}]}"
+                                                .formatted(clientId, group))
                                 .getCode())
                 .isZero();
     }

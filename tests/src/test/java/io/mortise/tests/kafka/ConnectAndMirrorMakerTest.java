@@ -12,6 +12,7 @@ import io.mortise.connector.testing.ServerProcess;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -194,12 +195,24 @@ class ConnectAndMirrorMakerTest {
             var configs = admin.describeConfigs(List.of(resource)).all().get().get(resource);
             assertThat(configs.get("retention.ms").value()).isEqualTo("123456789");
             var mirrored = new TopicPartition(topic, 1);
+            // A translated offset may lag, but must not pass over records.
+            long end =
+                    admin.listOffsets(Map.of(mirrored, OffsetSpec.latest()))
+                            .all()
+                            .get()
+                            .get(mirrored)
+                            .offset();
             await(
-                    () ->
-                            admin.listConsumerGroupOffsets("billing")
-                                    .partitionsToOffsetAndMetadata()
-                                    .get()
-                                    .containsKey(mirrored));
+                    () -> {
+                        var translated =
+                                admin.listConsumerGroupOffsets("billing")
+                                        .partitionsToOffsetAndMetadata()
+                                        .get()
+                                        .get(mirrored);
+                        return translated != null
+                                && translated.offset() > 0
+                                && translated.offset() <= end;
+                    });
         }
     }
 

@@ -26,6 +26,7 @@ import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
 
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -42,6 +43,7 @@ import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.compression.CompressionType;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -53,6 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -213,6 +216,29 @@ class OtherProtocolsTest {
                     .contains("collides with 'bills'");
             assertThat(wire.call(310, "a=p b=com_example_bills e=0", "x").getRemark())
                     .contains("com.example.bills");
+        }
+    }
+
+    @Test
+    void aConsumerThatBroadcastsReadsOnBehindDeletedRecords() throws Exception {
+        try (var admin = Admin.create(kafka());
+                var wire = new WireClient(broker.port("rocketmq"))) {
+            wire.call(310, "a=p b=cut e=0", "deleted");
+            wire.call(310, "a=p b=cut e=0", "kept");
+            admin.deleteRecords(
+                            Map.of(new TopicPartition("cut", 0), RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+            wire.call(
+                    34,
+                    "",
+                    "{'clientID':'a','consumerDataSet':[{'groupName':'cut','messageModel':'BROADCASTING'}]}");
+
+            String pull =
+                    "consumerGroup=cut topic=cut queueId=0 queueOffset=0 maxMsgNums=9 sysFlag=0";
+            assertThat(MessageDecoder.decodes(ByteBuffer.wrap(wire.call(11, pull, "").getBody())))
+                    .extracting(RocketClients::text)
+                    .containsExactly("kept");
         }
     }
 

@@ -121,6 +121,55 @@ class ReportedFaultsTest {
     }
 
     @Test
+    void aResetReachesEveryConsumerThatBroadcastsOnce() throws Exception {
+        queue("all");
+        producer.send(message("all", "a"));
+        String pull = "consumerGroup=all topic=all queueId=0 queueOffset=1 maxMsgNums=1 sysFlag=0";
+        try (WireClient one = wire();
+                WireClient other = wire()) {
+            broadcast(one, "all");
+            broadcast(other, "all");
+            mqadmin("resetOffsetByTime -g all -t all -s 0");
+
+            for (WireClient each : List.of(one, other)) {
+                assertThat(each.call(RequestCode.PULL_MESSAGE, pull, "").getExtFields())
+                        .containsEntry("nextBeginOffset", "0");
+                assertThat(each.call(RequestCode.PULL_MESSAGE, pull, "").getExtFields())
+                        .containsEntry("nextBeginOffset", "1");
+            }
+        }
+    }
+
+    private static void broadcast(WireClient wire, String group) throws Exception {
+        wire.call(
+                RequestCode.HEART_BEAT,
+                "",
+                "{'clientID':'a','consumerDataSet':[{'groupName':'%s','messageModel':'BROADCASTING'}]}"
+                        .formatted(group));
+    }
+
+    @Test
+    void aReplyReachesAProducerBeforeItsFirstHeartbeat() throws Exception {
+        queue("asked");
+        String asker = " i=REPLY_TO_CLIENT\1asker\2";
+        try (WireClient requester = wire();
+                WireClient responder = wire()) {
+            requester.call(RequestCode.SEND_MESSAGE_V2, "a=askers b=asked e=0" + asker, "question");
+            responder.call(
+                    RequestCode.SEND_MESSAGE_V2, "a=askers b=asked e=0" + asker, "passed on");
+            responder.write(
+                    WireClient.request(
+                                    RequestCode.SEND_REPLY_MESSAGE_V2,
+                                    "a=askers b=DefaultCluster_REPLY_TOPIC e=0" + asker,
+                                    "answer")
+                            .encode()
+                            .array());
+
+            assertThat(requester.read().getBody()).asString(UTF_8).isEqualTo("answer");
+        }
+    }
+
+    @Test
     void aResetThatNobodyHeardOfGoesWithItsGroup() throws Exception {
         queue("unheard");
         producer.send(message("unheard", "a"));

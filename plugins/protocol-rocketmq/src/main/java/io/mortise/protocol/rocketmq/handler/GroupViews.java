@@ -93,7 +93,7 @@ public final class GroupViews implements ConsumerGroupChanges {
                                                         topic,
                                                         position.partition(),
                                                         position.offset(),
-                                                        false));
+                                                        List.of()));
                             }
                             return Remoting.all(moved)
                                     .thenCompose(_ -> services.offsets().durable());

@@ -203,7 +203,7 @@ final class Progress {
                         partition.topic(),
                         partition.index(),
                         offset,
-                        !remoting.clients().consumers(group).isEmpty());
+                        remoting.clients().consumers(group));
     }
 
     void copy(Request request) {

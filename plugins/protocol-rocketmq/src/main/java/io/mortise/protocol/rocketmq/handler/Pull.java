@@ -71,7 +71,9 @@ final class Pull implements Records.Visitor {
     }
 
     void read() {
-        long reset = remoting.resets().take(wanted.group(), partition.topic(), partition.index());
+        long reset =
+                remoting.resets()
+                        .take(wanted.group(), partition.topic(), partition.index(), connection);
         if (reset >= 0 && reset != askedOffset) {
             moved(reset, "OFFSET_RESET");
         } else if (offset < partition.logStartOffset()) {

@@ -76,6 +76,10 @@ final class Pulls {
                                         0,
                                         MAX_WAIT_MILLIS));
         long offset = fields.number("queueOffset");
+        if (member != null && member.broadcasting()) {
+            // Told that its offset has moved, a 4.x client that broadcasts asks for the same again.
+            offset = Math.max(offset, partition.logStartOffset());
+        }
         request.forgetCommand();
         new Pull(remoting, request, partition, wanted, offset).read();
     }

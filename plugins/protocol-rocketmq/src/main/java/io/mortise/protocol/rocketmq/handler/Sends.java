@@ -65,6 +65,8 @@ final class Sends {
         }
         if (message.transactional()) {
             joinGroup(request, Heartbeats.name(fields, names.group()));
+        } else if (message.properties().containsKey(Properties.REPLY_TO_CLIENT)) {
+            expectReply(request, Heartbeats.name(fields, names.group()), message);
         }
         boolean batch =
                 fields.flag(names.batch(), false)
@@ -103,6 +105,20 @@ final class Sends {
         var group = new GroupId(request.caller().tenant(), name);
         if (!remoting.clients().produces(group, request.connection())) {
             Heartbeats.produce(remoting, request, name, request.connection().address());
+        }
+    }
+
+    /**
+     * So may the reply to its request be. A message that is only passed on names a known client.
+     */
+    private void expectReply(Request request, String name, RocketMessage message) {
+        var group = new GroupId(request.caller().tenant(), name);
+        if (!remoting.clients().produces(group, request.connection())) {
+            String clientId =
+                    Heartbeats.name(new Fields(message.properties()), Properties.REPLY_TO_CLIENT);
+            if (remoting.clients().producer(group.tenant(), clientId) == null) {
+                Heartbeats.produce(remoting, request, name, clientId);
+            }
         }
     }
 

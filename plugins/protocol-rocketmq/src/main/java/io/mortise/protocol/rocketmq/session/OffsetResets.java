@@ -8,9 +8,15 @@ import io.mortise.protocol.rocketmq.pop.PopQueues;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Topic;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * Offsets that an operator has set while the group was consuming. Until a consumer has been told,
@@ -19,9 +25,15 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class OffsetResets {
     private record Key(GroupId group, TopicId topic, int partition) {}
 
+    /**
+     * @param broadcasting each of these has an offset of its own, and is yet to be told; if there
+     *     are none, whoever pulls first is told
+     */
+    private record Reset(long offset, Set<RemotingConnection> broadcasting) {}
+
     private final GroupOffsets offsets;
     private final PopQueues pop;
-    private final Map<Key, Long> untold = new ConcurrentHashMap<>();
+    private final Map<Key, Reset> untold = new ConcurrentHashMap<>();
 
     public OffsetResets(GroupOffsets offsets, PopQueues pop) {
         this.pop = pop;
@@ -29,33 +41,57 @@ public final class OffsetResets {
     }
 
     /**
-     * @param online whether the group has members
+     * @param members of the group
      * @return completes once it holds for consumers that pop, too
      */
     public synchronized CompletionStage<Void> reset(
-            GroupId group, Topic topic, int partition, long offset, boolean online) {
+            GroupId group, Topic topic, int partition, long offset, List<Member> members) {
         offsets.commit(group, topic, partition, offset);
-        untold.compute(new Key(group, topic.id(), partition), (_, _) -> online ? offset : null);
+        Set<RemotingConnection> broadcasting =
+                members.stream()
+                        .filter(Member::broadcasting)
+                        .map(Member::connection)
+                        .collect(Collectors.toCollection(HashSet::new));
+        untold.compute(
+                new Key(group, topic.id(), partition),
+                (_, _) -> members.isEmpty() ? null : new Reset(offset, broadcasting));
         return pop.seek(group, topic, partition, offset);
     }
 
     /** A consumer's commit. */
     public synchronized void commit(GroupId group, Topic topic, int partition, long offset) {
-        Long reset = untold.isEmpty() ? null : untold.get(new Key(group, topic.id(), partition));
+        Reset reset = untold(group, topic, partition);
         if (reset == null || !holds(group, topic, partition, reset)) {
             offsets.commit(group, topic, partition, offset);
         }
     }
 
-    /** The offset that a consumer is to be told now, or -1. */
-    public long take(GroupId group, Topic topic, int partition) {
-        Long offset =
-                untold.isEmpty() ? null : untold.remove(new Key(group, topic.id(), partition));
-        return offset != null && holds(group, topic, partition, offset) ? offset : -1;
+    /** The offset that the consumer on that connection is to be told now, or -1. */
+    public long take(GroupId group, Topic topic, int partition, RemotingConnection connection) {
+        if (untold(group, topic, partition) == null) {
+            return -1;
+        }
+        synchronized (this) {
+            Reset reset = untold(group, topic, partition);
+            if (reset == null) {
+                return -1;
+            }
+            boolean meant =
+                    reset.broadcasting().isEmpty() || reset.broadcasting().remove(connection);
+            reset.broadcasting().removeIf(it -> !it.connection().channel().isActive());
+            if (reset.broadcasting().isEmpty()) {
+                untold.remove(new Key(group, topic.id(), partition));
+            }
+            return meant && holds(group, topic, partition, reset) ? reset.offset() : -1;
+        }
+    }
+
+    private @Nullable Reset untold(GroupId group, Topic topic, int partition) {
+        return untold.isEmpty() ? null : untold.get(new Key(group, topic.id(), partition));
     }
 
     /** Not once the group has popped on from there, or was deleted. */
-    private boolean holds(GroupId group, Topic topic, int partition, long offset) {
-        return offsets.get(group, topic, partition) == offset;
+    private boolean holds(GroupId group, Topic topic, int partition, Reset reset) {
+        return offsets.get(group, topic, partition) == reset.offset();
     }
 }

@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SchemaRegistryTest {
     private static final String SCHEMAS = "_schemas";
+    private static final String GROUP = "schema-registry";
 
     private KafkaBroker broker;
 
@@ -116,6 +117,10 @@ class SchemaRegistryTest {
     @Test
     void registriesElectALeaderInAGroupOfTheirOwnProtocolTypeAndAnotherWhenItLeaves()
             throws Exception {
+        try (Admin admin = broker.admin()) {
+            // Finds the coordinator and waits until it has loaded, as a registry's client does.
+            assertThat(Stored.offsets(admin, GROUP)).isZero();
+        }
         try (var first = new Candidate("first");
                 var second = new Candidate("second")) {
             first.join();
@@ -161,6 +166,7 @@ class SchemaRegistryTest {
         /** Waits for the answer to {@link #join}. */
         List<String> candidates() throws IOException {
             Struct joined = client.receive(ApiKeys.JOIN_GROUP, VERSION);
+            assertThat(Errors.forCode((Short) joined.get("error_code"))).isEqualTo(Errors.NONE);
             assertThat(joined.get("protocol_name")).isEqualTo("v0");
             memberId = (String) joined.get("member_id");
             generation = (Integer) joined.get("generation_id");
@@ -181,7 +187,7 @@ class SchemaRegistryTest {
         private Map<String, Object> fields() {
             return Map.of(
                     "group_id",
-                    "schema-registry",
+                    GROUP,
                     "protocol_type",
                     "sr",
                     "name",

@@ -67,6 +67,11 @@ class MutatedRequestsTest {
     private static final int BETWEEN_LOOKS = 200;
     private static final int PATIENCE_MILLIS = 60_000;
 
+    /**
+     * Longer than the test: a producer's first connection is idle, and either side would end it.
+     */
+    private static final long IDLE_MILLIS = TimeUnit.HOURS.toMillis(2);
+
     /** How long a request is waited for that may rightly take longer. */
     private static final int MOMENT_MILLIS = 5;
 
@@ -115,6 +120,10 @@ class MutatedRequestsTest {
         return new KafkaBroker(
                 EmbeddedBroker.builder(data)
                         .plugins("storage-segment", "protocol-kafka", "auth-builtin")
+                        .config(
+                                "plugins: {protocol-kafka: {connections.max.idle.ms: "
+                                        + IDLE_MILLIS
+                                        + "}}")
                         .users(UsersFile.read("users.yaml", rules))
                         .start());
     }
@@ -122,7 +131,8 @@ class MutatedRequestsTest {
     private void besideOthers(KafkaBroker broker, Admin admin, List<ApiVersion> apis, int count)
             throws Exception {
         admin.createTopics(List.of(new NewTopic("others", 1, (short) 1))).all().get();
-        try (KafkaProducer<String, String> producer = broker.producer("linger.ms", 0);
+        try (KafkaProducer<String, String> producer =
+                        broker.producer("linger.ms", 0, "connections.max.idle.ms", IDLE_MILLIS);
                 KafkaConsumer<String, String> consumer = broker.consumer("group.id", "others")) {
             consumer.subscribe(List.of("others"));
             for (int sent = 0; sent < count; sent += BETWEEN_LOOKS) {

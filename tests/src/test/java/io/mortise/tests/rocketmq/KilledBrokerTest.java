@@ -156,6 +156,9 @@ class KilledBrokerTest {
                                     "");
                     ack.addExtField(
                             "extraInfo", "0 " + popped.getExtFields().get("popTime") + " 600000 0");
+                    // A repetition's answer promises as much as the first one's would have.
+                    wire.write(ack.encode().array());
+                    ack.setOpaque(RemotingCommand.createNewRequestId());
                     assertThat(wire.call(ack).getCode()).isZero();
                 }
             }

@@ -31,6 +31,9 @@ final class PopQueue {
     private final long openedMillis;
     private final Map<Lease.Place, Lease> leases = new ConcurrentHashMap<>();
 
+    /** Settlements that are not durable: a repeated request shares the outcome of the first. */
+    private final Map<Lease.Place, CompletableFuture<Boolean>> settling = new ConcurrentHashMap<>();
+
     /** The takers of a queue that is not ordered, one for each loop. */
     private final Map<EventExecutor, Taker> shared = new ConcurrentHashMap<>();
 
@@ -117,8 +120,27 @@ final class PopQueue {
                 receipt.popMillis() >= openedMillis
                         && nowMillis() - receipt.popMillis() < receipt.invisibleMillis()
                         && !leases.containsKey(place(receipt));
-        return withLease(
-                receipt, repeated, lease -> lease.taker.settle(lease, dead).thenApply(_ -> true));
+        CompletionStage<Boolean> earlier = repeated ? settling.get(place(receipt)) : null;
+        return earlier != null
+                ? earlier
+                : withLease(receipt, repeated, lease -> settle(lease, dead));
+    }
+
+    private CompletionStage<Boolean> settle(Lease lease, boolean dead) {
+        var durable = new CompletableFuture<Boolean>();
+        settling.put(lease.place, durable); // before the lease is gone
+        lease.taker
+                .settle(lease, dead)
+                .whenComplete(
+                        (_, failure) -> {
+                            if (failure == null) {
+                                settling.remove(lease.place, durable);
+                                durable.complete(true);
+                            } else {
+                                durable.completeExceptionally(failure);
+                            }
+                        });
+        return durable;
     }
 
     /** See {@link PopQueues#changeInvisibleTime}. */

@@ -83,7 +83,7 @@ check_sides() { # PRODUCERS RECORDS_EACH SIZE: each topic holds what the warm-up
 }
 
 kafka_transactions() {
-    local records=${RECORDS:-500000} sides="mortise-OS kafka-OS mortise-DISK kafka-DISK"
+    local records=${RECORDS:-1000000} sides="mortise-OS kafka-OS mortise-DISK kafka-DISK"
     start_sides 4
     alternate producers 1 "$records" 1024 --transactional-id bench --transaction-duration-ms 100 --command-property linger.ms=5 batch.size=131072
     check_sides 1 "$records" 1024
@@ -113,7 +113,7 @@ kafka_paced() {
     # At this pace it would take minutes until the brokers' code is compiled.
     for one in mortise-OS kafka-OS; do
         side $one
-        rate=10000 WARMUP=1 SECONDS_EACH=${FIRST_WARMUP:-15} paced $one > /dev/null
+        rate=10000 WARMUP=1 SECONDS_EACH=${FIRST_WARMUP:-40} paced $one > /dev/null
     done
     alternate paced
     stop_sides

@@ -28,11 +28,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 
 /** Replays a partition of {@link CoordinatorLog} into the coordinator, aside from its threads. */
 final class LogCoordinatorLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(LogCoordinatorLoader.class);
     private static final int READ_BYTES = 1 << 20;
+    private static final long POLL_NANOS = 2_000_000;
 
     private final CoordinatorLog log;
     private final Scheduler scheduler;
@@ -68,13 +70,12 @@ final class LogCoordinatorLoader implements CoordinatorLoader<CoordinatorRecord>
             int partition, CoordinatorPlayback<CoordinatorRecord> coordinator, long asked)
             throws IOException {
         long started = clock.wallMillis();
+        awaitCommitted(partition);
         long records = 0;
         long bytes = 0;
         long offset = log.startOffset(partition);
         while (offset < log.endOffset(partition)) {
-            if (closed) {
-                throw new IllegalStateException("the coordinator is stopping");
-            }
+            requireOpen();
             try (FetchedBatches slice = read(partition, offset)) {
                 if (slice == null) {
                     offset = log.readableAfter(partition, offset);
@@ -91,6 +92,23 @@ final class LogCoordinatorLoader implements CoordinatorLoader<CoordinatorRecord>
             }
         }
         return new LoadSummary(started, clock.wallMillis(), started - asked, records, bytes);
+    }
+
+    /**
+     * A predecessor's last write may still be on its way to the disk. The coordinator hears of the
+     * high watermark only once it is loaded: had it moved just before, nothing would be answered.
+     */
+    private void awaitCommitted(int partition) {
+        while (log.highWatermark(partition) < log.endOffset(partition)) {
+            requireOpen();
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw new IllegalStateException("the coordinator is stopping");
+        }
     }
 
     /**

@@ -93,6 +93,9 @@ final class SourceTopics {
             keyless = index(topic.name().getBytes(UTF_8), topic);
         }
         int index = index(record, topic);
+        if (topic.partition(index) == null) {
+            TaskGroup.await(topic.opened()); // somebody else may just have made it
+        }
         var partition = (TransactionalPartition) topic.partition(index);
         if (partition == null) {
             throw new RefusedException(

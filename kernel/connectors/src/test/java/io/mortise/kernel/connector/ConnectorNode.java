@@ -13,6 +13,7 @@ import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metrics.BrokerMetrics;
+import io.mortise.kernel.partition.LeadershipListener;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.partition.PartitionOptions;
 import io.mortise.kernel.position.Positions;
@@ -77,11 +78,14 @@ final class ConnectorNode implements AutoCloseable {
     private final VirtualThreadScheduler scheduler = new VirtualThreadScheduler("connector-test");
     private final Metadata metadata;
     private final TopicLogs logs;
-    private final BrokerTopics topics;
     private final Postings postings;
     private final ShiftedClock clock = new ShiftedClock();
     final BrokerMetrics brokerMetrics = new BrokerMetrics();
+    final BrokerTopics topics;
     final ConnectorRuntime runtime;
+
+    /** Partitions begin to serve only when this is complete. */
+    volatile CompletableFuture<Void> mayServe = CompletableFuture.completedFuture(null);
 
     /** Of an engine in memory under the name that topics have by default. */
     private static final class Engine implements StorageEngineProvider {
@@ -145,7 +149,7 @@ final class ConnectorNode implements AutoCloseable {
                                         files,
                                         metrics,
                                         writer -> DedicatedThreads.start("test-writer", writer),
-                                        leadership));
+                                        heldBack(leadership)));
         var storage = new TestStorageContext(files, Map.of(), clock, scheduler, random, metrics);
         logs.logs().register(new Engine(), storage);
         topics = new BrokerTopics(metadata, TopicPolicy.DEFAULT, logs, logs, 0, random);
@@ -165,6 +169,21 @@ final class ConnectorNode implements AutoCloseable {
                                 brokerMetrics),
                         new SecretReferences(new ConfinedFiles(List.of()), List.of(), name -> null),
                         id -> null);
+    }
+
+    private LeadershipListener heldBack(LeadershipListener leadership) {
+        return new LeadershipListener() {
+            @Override
+            public void won(Partition partition) {
+                mayServe.join();
+                leadership.won(partition);
+            }
+
+            @Override
+            public void lost(Partition partition, Refusal why) {
+                leadership.lost(partition, why);
+            }
+        };
     }
 
     /**

@@ -265,9 +265,10 @@ public final class BrokerTopics implements Topics, AutoCloseable {
 
     private void created(TopicEntry entry) {
         BrokerTopic topic = new BrokerTopic(entry, node, policy.defaults(), this::announce);
+        // Before anybody can find it: opened() covers only the partitions asked for so far.
+        entry.partitions().stream().filter(node::leads).forEach(it -> open(topic, it));
         byName.computeIfAbsent(entry.tenant(), _ -> new ConcurrentHashMap<>())
                 .put(entry.name(), topic);
-        entry.partitions().stream().filter(node::leads).forEach(it -> open(topic, it));
         listeners.add(topic, () -> byId.put(entry.id(), topic));
     }
 

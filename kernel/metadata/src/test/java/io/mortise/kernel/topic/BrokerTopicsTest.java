@@ -130,6 +130,15 @@ final class BrokerTopicsTest {
         assertThat(after.logId(2).shard()).isEqualTo(Shards.of(before.id(), false, 2));
     }
 
+    /** Else whoever finds it by its name would be told at once that it has opened. */
+    @Test
+    void aNewTopicIsFoundOnlyWhenAllItsPartitionsAreOpening() throws Exception {
+        List<Boolean> found = new CopyOnWriteArrayList<>();
+        host.beforeOpen = () -> found.add(topics.find(TENANT, "t") != null);
+        await(topics.create(spec("t", 2, Map.of())));
+        assertThat(found).containsExactly(false, false);
+    }
+
     @Test
     void creationWaitsForItsPartitions() throws Exception {
         host.opening = new CompletableFuture<>();

@@ -14,9 +14,11 @@ import java.util.concurrent.CompletionStage;
 final class RecordingHost implements PartitionHost {
     final List<String> told = Collections.synchronizedList(new ArrayList<>());
     volatile CompletableFuture<Void> opening = CompletableFuture.completedFuture(null);
+    volatile Runnable beforeOpen = () -> {};
 
     @Override
     public CompletionStage<Void> open(BrokerTopic topic, PartitionEntry partition) {
+        beforeOpen.run();
         told.add(
                 "open "
                         + topic.name()

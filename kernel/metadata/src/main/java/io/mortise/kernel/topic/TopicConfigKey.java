@@ -357,7 +357,8 @@ enum TopicConfigKey {
 
     private String formed(Pattern pattern, String value) {
         if (value.length() > Short.MAX_VALUE) { // no answer of Kafka's protocol could show it
-            throw refused(value.substring(0, 20) + "...", Short.MAX_VALUE + " characters");
+            throw refused(
+                    value.substring(0, 20) + "...", "at most " + Short.MAX_VALUE + " characters");
         } else if (!pattern.matcher(value).matches()) {
             throw refused(value, "* or partition:broker,partition:broker,...");
         }

@@ -17,10 +17,8 @@ import io.mortise.spi.security.Principal;
 
 import org.junit.jupiter.api.Test;
 
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -28,6 +26,15 @@ import java.util.concurrent.TimeUnit;
 
 /** Who is let in, how soon, and for how long. */
 final class LoginsTest extends SecurityFixture {
+    private static final class EveryoneIsAnn implements Authenticator {
+        @Override
+        public Verdict authenticate(Credentials credentials) {
+            return Verdict.accept(ANN);
+        }
+
+        @Override
+        public void close() {}
+    }
 
     @Test
     void aProtocolMayStopWhileItsClientsLogIn() {
@@ -87,16 +94,7 @@ final class LoginsTest extends SecurityFixture {
     @Test
     void letsAnonymousClientsInOnlyIfToldTo() {
         assertThat(judged(null, null)).isEqualTo("ANONYMOUS");
-        security.close();
-        security =
-                new BrokerSecurity(
-                        metadata,
-                        scheduler,
-                        clock,
-                        new Random(2),
-                        metrics.kernel(),
-                        false,
-                        Runnable::run);
+        restart(false, Runnable::run);
         assertThat(judged(null, null)).isEqualTo("NOT_AUTHENTICATED");
     }
 
@@ -185,17 +183,7 @@ final class LoginsTest extends SecurityFixture {
         user("ann", "b");
         assertThat(may(ANN, Operation.READ, "t")).isTrue();
         done(users.remove(TenantId.DEFAULT, "ann"));
-        security.register(
-                "elsewhere",
-                new Authenticator() {
-                    @Override
-                    public Verdict authenticate(Credentials credentials) {
-                        return Verdict.accept(ANN);
-                    }
-
-                    @Override
-                    public void close() {}
-                });
+        security.register("elsewhere", new EveryoneIsAnn());
         assertThat(judged("stranger", "x")).isEqualTo("ann");
         assertThat(may(ANN, Operation.READ, "t")).isTrue();
     }
@@ -203,17 +191,7 @@ final class LoginsTest extends SecurityFixture {
     @Test
     void anErrorDeniesAndIsNotPassedOn() {
         security.register("plain", new Plain());
-        security.register(
-                "friendly",
-                new Authenticator() {
-                    @Override
-                    public Verdict authenticate(Credentials credentials) {
-                        return Verdict.accept(ANN);
-                    }
-
-                    @Override
-                    public void close() {}
-                });
+        security.register("friendly", new EveryoneIsAnn());
         assertThat(judged("trouble", "x")).isEqualTo("BAD_CREDENTIALS");
         assertThat(judged("stranger", "x")).isEqualTo("ann");
     }
@@ -225,12 +203,7 @@ final class LoginsTest extends SecurityFixture {
         List<Reason> refused = new ArrayList<>();
         for (int i = 0; i <= 10_000; i++) {
             security.authenticate(
-                    new Credentials(
-                            "u" + i,
-                            new byte[1],
-                            "c",
-                            "mqtt",
-                            new InetSocketAddress("127.0.0.1", 4)),
+                    credentials("u" + i, "x"),
                     Runnable::run,
                     (_, refusal) ->
                             refused.add(
@@ -266,16 +239,7 @@ final class LoginsTest extends SecurityFixture {
     @Test
     void whoNeedsNoSlowHashDoesNotWaitForThoseWhoDo() {
         List<Runnable> busy = new ArrayList<>();
-        security.close();
-        security =
-                new BrokerSecurity(
-                        metadata,
-                        scheduler,
-                        clock,
-                        new Random(2),
-                        metrics.kernel(),
-                        true,
-                        busy::add);
+        restart(true, busy::add);
         security.register(
                 "half-slow",
                 new Authenticator() {
@@ -313,8 +277,7 @@ final class LoginsTest extends SecurityFixture {
         user("ann", "a");
         List<Object> told = new ArrayList<>();
         security.authenticate(
-                new Credentials(
-                        "ann", new byte[1], "c", "mqtt", new InetSocketAddress("127.0.0.1", 4)),
+                credentials("ann", "x"),
                 () -> true,
                 Runnable::run,
                 (admission, _) -> told.add(admission == null ? "refused" : admission));
@@ -331,16 +294,7 @@ final class LoginsTest extends SecurityFixture {
         user("stranger", "x");
         assertThat(judged("stranger", "x")).as("never under its name").isEqualTo("BAD_CREDENTIALS");
         done(users.remove(TenantId.DEFAULT, "stranger"));
-        security.close();
-        security =
-                new BrokerSecurity(
-                        metadata,
-                        scheduler,
-                        clock,
-                        new Random(2),
-                        metrics.kernel(),
-                        false,
-                        Runnable::run);
+        restart(false, Runnable::run);
         security.register("plain", new Plain());
         assertThat(judged("stranger", "x")).isEqualTo("BAD_CREDENTIALS");
     }

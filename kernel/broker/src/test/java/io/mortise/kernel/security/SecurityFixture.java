@@ -58,15 +58,18 @@ abstract class SecurityFixture {
                         new Random(1));
         users = new MetadataUsers(metadata);
         rules = new AccessRules(metadata);
-        security =
-                new BrokerSecurity(
-                        metadata,
-                        scheduler,
-                        clock,
-                        new Random(2),
-                        metrics.kernel(),
-                        true,
-                        Runnable::run);
+        security = security(true, Runnable::run);
+    }
+
+    /** Replaces {@link #security}; users and rules stay, authenticators do not. */
+    void restart(boolean anonymous, Executor slowHashes) {
+        security.close();
+        security = security(anonymous, slowHashes);
+    }
+
+    private BrokerSecurity security(boolean anonymous, Executor slowHashes) {
+        return new BrokerSecurity(
+                metadata, scheduler, clock, new Random(2), metrics.kernel(), anonymous, slowHashes);
     }
 
     @AfterEach
@@ -154,14 +157,18 @@ abstract class SecurityFixture {
             @Nullable String password,
             Executor executor,
             List<String> verdicts) {
-        byte[] bytes = password == null ? null : password.getBytes(StandardCharsets.UTF_8);
         security.authenticate(
-                new Credentials(name, bytes, "c", "mqtt", new InetSocketAddress("127.0.0.1", 4)),
+                credentials(name, password),
                 executor,
                 (admission, refusal) ->
                         verdicts.add(
                                 admission != null
                                         ? admission.principal().name()
                                         : refusal == null ? "nothing" : refusal.reason().name()));
+    }
+
+    static Credentials credentials(@Nullable String name, @Nullable String password) {
+        byte[] bytes = password == null ? null : password.getBytes(StandardCharsets.UTF_8);
+        return new Credentials(name, bytes, "c", "mqtt", new InetSocketAddress("127.0.0.1", 4));
     }
 }

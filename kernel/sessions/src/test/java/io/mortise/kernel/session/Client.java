@@ -5,6 +5,7 @@ package io.mortise.kernel.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Delivery;
@@ -69,6 +70,11 @@ final class Client implements Receiver {
     void close(Session.End end) {
         gone = true;
         session().close(end);
+    }
+
+    /** Why its last call was refused; it must have been. */
+    Reason refusedFor() {
+        return Objects.requireNonNull(refused, "not refused").reason();
     }
 
     List<String> payloads() {

@@ -14,19 +14,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /** Where a session's messages go, and which are refused. */
 class PublishingTest {
     private final World world = new World(1);
+    private final Client publisher = world.connected("p");
 
     @Test
     void dollarAddressesAreLiveOnlyAndHiddenFromWildcards() {
-        Client exact = world.connected("exact");
-        exact.subscribe("$x/#", 1);
-        Client wild = world.connected("wild");
-        wild.subscribe("#", 1);
-        Client publisher = world.connected("p");
+        Client exact = world.subscribed("exact", "$x/#", 1);
+        Client wild = world.subscribed("wild", "#", 1);
         publisher.publish("$x/a", "live", 0);
         world.run(100);
         assertThat(exact.payloads()).containsExactly("live");
@@ -38,21 +35,16 @@ class PublishingTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void whatIsLiveOnlyIsNotAcknowledged(int qos) {
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("$x/#", 1);
-        Client publisher = world.connected("p");
+        Client subscriber = world.subscribed("s", "$x/#", 1);
         publisher.publish("$x/a", "promised", qos);
         world.run(100);
-        assertThat(Objects.requireNonNull(publisher.refused).reason())
-                .isEqualTo(Reason.INVALID_REQUEST);
+        assertThat(publisher.refusedFor()).isEqualTo(Reason.INVALID_REQUEST);
         assertThat(subscriber.got).isEmpty();
     }
 
     @Test
     void namesThatAreNoTopicsGoToTheCatchAll() {
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("#", 1);
-        Client publisher = world.connected("p");
+        Client subscriber = world.subscribed("s", "#", 1);
         publisher.publish("a.b/x", "first", 1);
         world.run(50);
         for (String address : List.of("/lead", "mit leer/x", "a_b/x", "mqtt/x", "mqtt")) {
@@ -70,9 +62,7 @@ class PublishingTest {
     void pastTheBoundOnTopicsTheCatchAllTakesThem() {
         world.topics.add("mqtt", 4);
         world.topics.mostTopics = world.topics.every().size();
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("new/#", 1);
-        Client publisher = world.connected("p");
+        Client subscriber = world.subscribed("s", "new/#", 1);
         publisher.publish("new/a", "x", 1);
         world.run(100);
         assertThat(subscriber.payloads()).containsExactly("x");
@@ -81,39 +71,32 @@ class PublishingTest {
 
     @Test
     void internalTopicsAreRefused() {
-        Client publisher = world.connected("p");
         publisher.publish("__mortise_sessions/x", "x", 1);
         world.run(50);
-        assertThat(Objects.requireNonNull(publisher.refused).reason())
-                .isEqualTo(Reason.NOT_AUTHORIZED);
+        assertThat(publisher.refusedFor()).isEqualTo(Reason.NOT_AUTHORIZED);
     }
 
     @Test
     void deniedAddressesAreNeitherWrittenNorRead() {
         world.denied.add("WRITE t/secret");
         world.denied.add("READ t/hidden");
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("t/#", 1);
-        Client publisher = world.connected("p");
+        Client subscriber = world.subscribed("s", "t/#", 1);
         publisher.publish("t/hidden", "hidden", 1);
         publisher.publish("t/open", "open", 1);
         world.run(50);
         assertThat(publisher.refused).isNull();
         publisher.publish("t/secret", "secret", 1);
         world.run(50);
-        assertThat(Objects.requireNonNull(publisher.refused).reason())
-                .isEqualTo(Reason.NOT_AUTHORIZED);
+        assertThat(publisher.refusedFor()).isEqualTo(Reason.NOT_AUTHORIZED);
         assertThat(subscriber.payloads()).containsExactly("open");
         subscriber.subscribe("t/hidden", 1);
-        assertThat(Objects.requireNonNull(subscriber.refused).reason())
-                .isEqualTo(Reason.NOT_AUTHORIZED);
+        assertThat(subscriber.refusedFor()).isEqualTo(Reason.NOT_AUTHORIZED);
     }
 
     /** Nor does it open the address for what comes after it. */
     @Test
     void whatAProtocolHasJudgedIsNotJudgedAgain() {
         world.denied.add("WRITE t/own");
-        Client publisher = world.connected("p");
         List<Boolean> taken = new ArrayList<>();
         publisher
                 .session()
@@ -123,16 +106,13 @@ class PublishingTest {
         assertThat(taken).containsExactly(true);
         publisher.publish("t/own", "y", 1);
         world.run(50);
-        assertThat(Objects.requireNonNull(publisher.refused).reason())
-                .isEqualTo(Reason.NOT_AUTHORIZED);
+        assertThat(publisher.refusedFor()).isEqualTo(Reason.NOT_AUTHORIZED);
     }
 
     @Test
     void publishesWaitForTheirTopicWithoutHoldingUpOthers() {
         world.topics.add("old", 1);
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("#", 1);
-        Client publisher = world.connected("p");
+        Client subscriber = world.subscribed("s", "#", 1);
         publisher.publish("new/a", "1", 1);
         publisher.publish("new/a", "2", 1);
         publisher.publish("old", "3", 1);
@@ -146,17 +126,14 @@ class PublishingTest {
     @Test
     void whatCannotBeCreatedIsRefusedOnceAndTriedAgain() {
         world.topics.add("old", 1);
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("#", 1);
-        Client publisher = world.connected("p");
+        Client subscriber = world.subscribed("s", "#", 1);
         world.topics.refusing = Reason.METADATA_UNAVAILABLE;
         publisher.publish("old", "1", 1);
         publisher.publish("new/a", "2", 1);
         publisher.publish("new/b", "3", 1);
         world.run(100);
         assertThat(publisher.answered).isEqualTo(3);
-        assertThat(Objects.requireNonNull(publisher.refused).reason())
-                .isEqualTo(Reason.METADATA_UNAVAILABLE);
+        assertThat(publisher.refusedFor()).isEqualTo(Reason.METADATA_UNAVAILABLE);
         assertThat(publisher.session().publishable()).isTrue();
         world.topics.refusing = null;
         publisher.publish("new/a", "4", 1);
@@ -167,12 +144,10 @@ class PublishingTest {
     @Test
     void whoMayNotCreateTheCatchAllDoesNotSpoilItForOthers() {
         world.topics.mostTopics = world.topics.every().size();
-        Client publisher = world.connected("p");
         world.denied.add("CREATE mqtt");
         publisher.publish("new/a", "1", 1);
         world.run(100);
-        assertThat(Objects.requireNonNull(publisher.refused).reason())
-                .isEqualTo(Reason.NOT_AUTHORIZED);
+        assertThat(publisher.refusedFor()).isEqualTo(Reason.NOT_AUTHORIZED);
         world.denied.clear();
         world.topics.mostTopics++;
         publisher.publish("new/a", "2", 1);
@@ -183,21 +158,17 @@ class PublishingTest {
     /** The rules may change while the topic is made. */
     @Test
     void whatWaitedForItsTopicIsJudgedByTheRulesAsTheyAreThen() {
-        Client publisher = world.connected("p");
         publisher.publish("new/a", "1", 1);
         world.denied.add("WRITE new/a");
         world.run(100);
-        assertThat(Objects.requireNonNull(publisher.refused).reason())
-                .isEqualTo(Reason.NOT_AUTHORIZED);
+        assertThat(publisher.refusedFor()).isEqualTo(Reason.NOT_AUTHORIZED);
         assertThat(publisher.session().publishable()).isTrue();
     }
 
     @Test
     void aFullPartitionHoldsPublishersUpAndLosesNothing() {
         MemoryPartition partition = world.topics.add("t", 1).partitions().getFirst();
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("t", 1);
-        Client publisher = world.connected("p");
+        Client subscriber = world.subscribed("s", "t", 1);
         partition.full = true;
         for (int i = 0; i < 10; i++) {
             publisher.publish("t", "" + i, 1);
@@ -213,9 +184,7 @@ class PublishingTest {
 
     @Test
     void aRepeatedExactlyOncePublishIsOne() {
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("t", 0);
-        Client publisher = world.connected("p");
+        Client subscriber = world.subscribed("s", "t", 0);
         int[] answers = new int[1];
         for (int i = 0; i < 3; i++) {
             publisher

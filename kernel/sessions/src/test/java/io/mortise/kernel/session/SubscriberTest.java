@@ -20,13 +20,12 @@ import java.util.List;
 /** What a subscriber gets, and in which order. */
 class SubscriberTest {
     private final World world = new World(1);
+    private final Client publisher = world.connected("p");
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void deliversWhatMatches(int qos) {
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("factory/+/temp", qos);
-        Client publisher = world.connected("p");
+        Client subscriber = world.subscribed("s", "factory/+/temp", qos);
         publisher.publish("factory/line1/temp", "21.5", qos);
         publisher.publish("factory/line1/other", "no", qos);
         publisher.publish("factory/line2/temp", "22", qos);
@@ -40,7 +39,6 @@ class SubscriberTest {
     @Test
     void qos0GoesAheadOfDurability() {
         Client subscriber = world.connected("s");
-        Client publisher = world.connected("p");
         world.topics.add("t", 1);
         subscriber.subscribe("t", 1);
         publisher.publish("t", "slow", 1);
@@ -53,9 +51,7 @@ class SubscriberTest {
 
     @Test
     void qosIsTheLowerOfPublishedAndGranted() {
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("t/#", 1);
-        Client publisher = world.connected("p");
+        Client subscriber = world.subscribed("s", "t/#", 1);
         publisher.publish("t/a", "two", 2);
         publisher.publish("t/a", "one", 1);
         world.run(100);
@@ -64,10 +60,8 @@ class SubscriberTest {
 
     @Test
     void overlappingSubscriptionsDeliverOnceWithAllIdentifiers() {
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("t/#", 0);
+        Client subscriber = world.subscribed("s", "t/#", 0);
         subscriber.subscribe("t/+", 1);
-        Client publisher = world.connected("p");
         publisher.publish("t/a", "x", 1);
         world.run(100);
         assertThat(subscriber.got).hasSize(1);
@@ -93,7 +87,6 @@ class SubscriberTest {
         Client subscriber = world.connected("s", true, 0, 3);
         subscriber.answers = false;
         subscriber.subscribe("t", 1);
-        Client publisher = world.connected("p");
         for (int i = 0; i < 50; i++) {
             publisher.publish("t", "" + i, 1);
         }
@@ -116,7 +109,6 @@ class SubscriberTest {
         world.topics.add("t", 1);
         Client subscriber = world.connected("s", true, 0, 60_000);
         subscriber.subscribe("t", 1);
-        Client publisher = world.connected("p");
         subscriber.full = true;
         for (int i = 0; i < 25_000; i++) {
             publisher.publish("t", "" + i, i % 2);
@@ -142,11 +134,9 @@ class SubscriberTest {
     @Test
     void aSubscriptionSeesNothingPublishedBeforeIt() {
         world.topics.add("t", 1);
-        Client publisher = world.connected("p");
         publisher.publish("t", "before", 1);
         world.scheduler.runReady();
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("t", 1);
+        Client subscriber = world.subscribed("s", "t", 1);
         publisher.publish("t", "after", 1);
         world.run(100);
         assertThat(subscriber.payloads()).containsExactly("after");
@@ -154,9 +144,7 @@ class SubscriberTest {
 
     @Test
     void unsubscribingEndsDelivery() {
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("t/#", 1);
-        Client publisher = world.connected("p");
+        Client subscriber = world.subscribed("s", "t/#", 1);
         publisher.publish("t/a", "1", 1);
         world.run(50);
         subscriber.unsubscribe("t/#");
@@ -171,7 +159,6 @@ class SubscriberTest {
         Client kept = world.connected("c", false, 3600, 3);
         kept.full = true;
         kept.subscribe("t", 2);
-        Client publisher = world.connected("p");
         for (int i = 0; i < 10; i++) {
             publisher.publish("t", "" + i, 2);
         }
@@ -189,7 +176,6 @@ class SubscriberTest {
 
     @Test
     void retainedMessagesComeWithTheSubscription() {
-        Client publisher = world.connected("p");
         publisher.publish(World.message("t/a", "old", 1, true, -1));
         publisher.publish(World.message("t/a", "new", 1, true, -1));
         publisher.publish(World.message("t/b", "cleared", 1, true, -1));
@@ -197,27 +183,23 @@ class SubscriberTest {
         publisher.publish(World.message("t/c", "short", 1, true, 5));
         world.run(100);
         assertThat(publisher.answered).isEqualTo(5);
-        Client early = world.connected("early");
-        early.subscribe("t/#", 1);
+        Client early = world.subscribed("early", "t/#", 1);
         world.run(100);
         assertThat(early.payloads()).containsExactlyInAnyOrder("new", "short");
         assertThat(early.got).allMatch(Client.Got::retained);
         world.run(6_000);
-        Client late = world.connected("late");
-        late.subscribe("+/+", 0);
+        Client late = world.subscribed("late", "+/+", 0);
         world.run(100);
         assertThat(late.payloads()).containsExactly("new");
     }
 
     @Test
     void retainedFlagIsShownOnlyToThoseWhoAsk() {
-        Client plain = world.connected("plain");
-        plain.subscribe("t", 1);
+        Client plain = world.subscribed("plain", "t", 1);
         Client asPublished = world.connected("rap");
         asPublished.subscribe(
                 new Subscription(
                         new AddressFilter("t"), 1, false, true, RetainHandling.DO_NOT_SEND, 0));
-        Client publisher = world.connected("p");
         publisher.publish(World.message("t", "x", 1, true, -1));
         world.run(100);
         assertThat(plain.got.getFirst().retained()).isFalse();
@@ -229,7 +211,6 @@ class SubscriberTest {
         Client first = world.connected("c", false, 3600, 10);
         first.subscribe("t", 1);
         first.session().close(End.NORMAL);
-        Client publisher = world.connected("p");
         publisher.publish(World.message("t", "short", 1, false, 5));
         publisher.publish(World.message("t", "long", 1, false, 50));
         world.run(6_000);

@@ -23,8 +23,7 @@ class WillTest {
 
     @Test
     void willsArePublishedWhenTheConnectionEndsBadly() {
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("will/#", 1);
+        Client subscriber = world.subscribed("s", "will/#", 1);
         Client good = world.connect("good", true, 0, 10, will("will/good", 0));
         Client bad = world.connect("bad", true, 0, 10, will("will/bad", 0));
         Client kept = world.connect("kept", true, 100, 10, will("will/kept", 0));
@@ -39,8 +38,7 @@ class WillTest {
 
     @Test
     void aDelayedWillIsHeldBackAndDroppedByAReturn() {
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("will/#", 1);
+        Client subscriber = world.subscribed("s", "will/#", 1);
         Client first = world.connect("c", true, 100, 10, will("will/c", 10));
         world.run(50);
         first.session().close(End.ABNORMAL);
@@ -57,8 +55,7 @@ class WillTest {
 
     @Test
     void aTakeoverPublishesTheWillUnlessItIsDelayed() {
-        Client subscriber = world.connected("s");
-        subscriber.subscribe("will/#", 1);
+        Client subscriber = world.subscribed("s", "will/#", 1);
         world.connect("now", false, 100, 10, will("will/now", 0));
         world.connect("later", false, 100, 10, will("will/later", 5));
         world.connect("clean", false, 100, 10, will("will/clean", 5));
@@ -75,8 +72,7 @@ class WillTest {
     @ValueSource(booleans = {true, false})
     void whoeverConnectsNextComesAfterTheWill(boolean takenOver) {
         MemoryPartition partition = world.topics.add("s", 1).partitions().getFirst();
-        Client reader = world.connected("r");
-        reader.subscribe("s/d", 1);
+        Client reader = world.subscribed("r", "s/d", 1);
         Client old = world.connect("d", true, 0, 10, will("s/d", 0));
         world.run(50);
         partition.full = true;
@@ -120,8 +116,7 @@ class WillTest {
         lost.session().close(End.ABNORMAL);
         world.run(5_000);
         topic.lead();
-        Client reader = world.connected("r");
-        reader.subscribe("t", 1);
+        Client reader = world.subscribed("r", "t", 1);
         world.run(5_000);
         assertThat(reader.payloads()).containsExactly("gone");
         assertThat(world.registry.log().inMemory()).isZero();

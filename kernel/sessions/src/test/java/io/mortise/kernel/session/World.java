@@ -163,6 +163,13 @@ final class World {
         return client;
     }
 
+    /** A new client with one subscription. */
+    Client subscribed(String id, String filter, int qos) {
+        Client client = connected(id);
+        client.subscribe(filter, qos);
+        return client;
+    }
+
     static Message message(String address, String payload, int qos) {
         return message(address, payload, qos, false, -1);
     }

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 apiVersion: v2
 name: mortise
-description: One node of Mortise, a message broker that speaks MQTT, Kafka and AMQP on one log
+description: One node of Mortise, a message broker that speaks MQTT, Kafka, AMQP and RocketMQ on one log
 type: application
 version: 0.4.0-SNAPSHOT
 appVersion: 0.4.0-SNAPSHOT

@@ -28,7 +28,7 @@ export function Topics() {
   return (
     <Page
       title="Topics"
-      about="Each message is stored once; MQTT, Kafka and AMQP clients read the same topics."
+      about="Each message is stored once; MQTT, Kafka, AMQP and RocketMQ clients read the same topics."
       actions={actions}
     >
       <RemoteList<TopicRow>

@@ -61,8 +61,8 @@ enum TopicConfigKey {
             "0",
             0,
             HeldMessages.MOST_DELAY_MILLIS,
-            "Milliseconds until a message of a Kafka, MQTT or AMQP client becomes visible, unless"
-                    + " it names a time of its own."),
+            "Milliseconds until a client's message becomes visible, unless it names a time of its"
+                    + " own."),
     MESSAGE_TIMESTAMP_TYPE(
             "message.timestamp.type",
             List.of("CreateTime", "LogAppendTime"),

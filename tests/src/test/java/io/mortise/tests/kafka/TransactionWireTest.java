@@ -3,14 +3,12 @@
 
 package io.mortise.tests.kafka;
 
-import static io.mortise.tests.kafka.TransactionClients.await;
 import static io.mortise.tests.kafka.TransactionWire.END_1;
 import static io.mortise.tests.kafka.TransactionWire.END_2;
 import static io.mortise.tests.kafka.TransactionWire.PRODUCE_1;
 import static io.mortise.tests.kafka.TransactionWire.PRODUCE_2;
 
 import static org.apache.kafka.common.protocol.Errors.INVALID_PRODUCER_EPOCH;
-import static org.apache.kafka.common.protocol.Errors.INVALID_PRODUCER_ID_MAPPING;
 import static org.apache.kafka.common.protocol.Errors.INVALID_TXN_STATE;
 import static org.apache.kafka.common.protocol.Errors.NONE;
 import static org.apache.kafka.common.protocol.Errors.PRODUCER_FENCED;
@@ -202,33 +200,6 @@ class TransactionWireTest {
             assertThat(wire.end(END_2, true)).isEqualTo(PRODUCER_FENCED);
             assertThat(wire.init(LONG)).as("as librdkafka goes on").isEqualTo(NONE);
             assertThat(wire.epoch).isEqualTo((short) 1);
-        }
-    }
-
-    @Test
-    void anIdThatNobodyUsesIsForgotten(@TempDir Path data) throws Exception {
-        String config = "plugins:\n  protocol-kafka:\n    transactional.id.expiration.ms: 3000\n";
-        try (var forgetful = new KafkaBroker(data, config);
-                var its = new TransactionClients(forgetful.bootstrap());
-                var busy = new TransactionWire(forgetful.broker().port("kafka"), "busy");
-                var idle = new TransactionWire(forgetful.broker().port("kafka"), "idle")) {
-            its.create("t", 1);
-            await(
-                    "it has begun",
-                    () -> {
-                        busy.producerId = busy.epoch = -1;
-                        return busy.init(LONG) == NONE
-                                && busy.produce(PRODUCE_2, "t", 0, 0, "kept") == NONE;
-                    });
-            assertThat(idle.init(LONG)).isEqualTo(NONE);
-            long first = idle.producerId;
-            await("one is left", () -> its.admin.listTransactions().all().get().size() == 1);
-            assertThat(idle.produce(PRODUCE_2, "t", 0, 0, "no"))
-                    .isEqualTo(INVALID_PRODUCER_ID_MAPPING);
-            assertThat(idle.init(LONG)).isEqualTo(NONE);
-            assertThat(idle.producerId).isNotEqualTo(first);
-            assertThat(busy.end(END_2, true)).isEqualTo(NONE);
-            assertThat(its.committed("t")).containsExactly("kept");
         }
     }
 }

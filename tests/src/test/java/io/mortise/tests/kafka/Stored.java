@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Map;
 
 /** What other programs have left in a broker, Mortise or Apache Kafka. */
-final class Stored {
+public final class Stored {
     private Stored() {}
 
     /** Of all records up to the topic's present end; none if there is no such topic. */
-    static List<String> values(String bootstrap, String topic, String isolation) {
+    public static List<String> values(String bootstrap, String topic, String isolation) {
         Map<String, Object> config =
                 Map.of(
                         "bootstrap.servers",

@@ -138,10 +138,13 @@ class TransactionRecoveryTest {
             for (Crash crash : Crash.values()) {
                 String name = crash.name();
                 // Only a backup leaves a delayed record undecided behind a completion: it goes.
-                int committed = crash == Crash.COMMIT_COMPLETE ? 2 : 3;
+                List<String> written =
+                        crash == Crash.COMMIT_COMPLETE
+                                ? List.of("left", "right")
+                                : List.of("left", "right", "delayed");
                 assertThat(clients.committed(name))
                         .as(name)
-                        .hasSize(crash.commits() ? committed : 0);
+                        .containsExactlyInAnyOrderElementsOf(crash.commits() ? written : List.of());
                 assertThat(clients.stableOffset(name, new TopicPartition(name, 0)))
                         .as(name)
                         .isEqualTo(crash.commits() ? 7 : -1);

@@ -6,28 +6,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.TestBundle;
-import io.mortise.spi.admin.Administration;
+import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.SimulatedFileLayer;
+import io.mortise.spi.testing.VolatileFileLayer;
+import io.mortise.tests.kafka.Stored;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** A bundle reaches the kernel's transactions. Crashes are {@code PluginTransactionTest}'s. */
+/**
+ * A bundle reaches the kernel's transactions; MQTT and Kafka clients read what comes of them.
+ * {@code PluginTransactionTest} has many more crashes, in a simulation.
+ */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 class TransactingPluginTest {
     /** Takes each message from a queue and writes it to three topics. */
     private static final String RELAY =
@@ -57,7 +65,7 @@ class TransactingPluginTest {
                         outputs.add(topic);
                     }
                     while (!given.queues().topicQueues().ready()) {
-                        Thread.sleep(10);
+                        Thread.sleep(10); // the SPI has no event for it
                     }
                     var spec = new QueueSpec(TenantId.DEFAULT, "q", true, QueueOptions.DEFAULT, Map.of());
                     given.queues().declare(spec, List.of(new AddressFilter("in/#")), loop)
@@ -85,63 +93,129 @@ class TransactingPluginTest {
             }
             """;
 
+    private static final List<String> OUTPUTS = List.of("a", "b", "c");
+
+    private final SimulatedFileLayer disk = new SimulatedFileLayer(15);
+
+    @TempDir Path data;
+
+    /** The power fails at the first force of a message's way, then at the second, and so on. */
     @Test
-    void relaysEachMessageOnceAcrossARestart(@TempDir Path data) throws Exception {
-        byte[] bundle =
-                TestBundle.of("relay")
-                        .provider("toy.Relay")
-                        .imports("io.mortise.spi.queue,io.mortise.spi.record")
-                        .imports("io.mortise.spi.transaction")
-                        .source("toy.Relay", RELAY)
-                        .bytes();
-        try (var broker = start(data)) {
-            broker.plugins().install(broker.plugins().receive(new ByteArrayInputStream(bundle)));
-            assertThat(relayed(broker, "1")).containsExactlyInAnyOrder("a 1", "b 1", "c 1");
+    void relaysEachMessageOnceWheneverThePowerFails() throws Exception {
+        try (var broker = start()) {
+            broker.plugins().install(broker.plugins().receive(new ByteArrayInputStream(bundle())));
         }
-        try (var broker = start(data)) {
-            assertThat(relayed(broker, "2")).containsExactlyInAnyOrder("a 2", "b 2", "c 2");
-            assertThat(stored(broker, "a")).containsExactly("1", "2");
+        int force = 1;
+        while (failsAtForce(force)) {
+            force++;
         }
-    }
+        assertThat(force).as("forces of the input, the records and the decision").isGreaterThan(3);
 
-    private static EmbeddedBroker start(Path data) throws Exception {
-        return EmbeddedBroker.builder(data).plugins("protocol-mqtt", "storage-segment").start();
-    }
-
-    private static List<String> stored(EmbeddedBroker broker, String topic) throws Exception {
-        var request =
-                new Administration.Request(
-                        "GET",
-                        "/api/v1/messages",
-                        Map.of("topic", topic, "from", "start"),
-                        null,
-                        new byte[0]);
-        byte[] body = broker.administration().handle(request).toCompletableFuture().get().body();
-        return new ObjectMapper().readTree(body).findValuesAsText("value");
-    }
-
-    private static List<String> relayed(EmbeddedBroker broker, String text) throws Exception {
-        Mqtt5BlockingClient client =
-                Mqtt5Client.builder()
-                        .serverHost("127.0.0.1")
-                        .serverPort(broker.port("mqtt"))
-                        .buildBlocking();
-        client.connect();
-        try (var publishes = client.publishes(MqttGlobalPublishFilter.ALL)) {
-            client.subscribeWith().topicFilter("+").qos(MqttQos.AT_LEAST_ONCE).send();
-            client.publishWith()
-                    .topic("in/x")
-                    .qos(MqttQos.AT_LEAST_ONCE)
-                    .payload(text.getBytes(UTF_8))
-                    .send();
-            List<String> got = new ArrayList<>();
-            while (got.size() < 3) {
-                Mqtt5Publish next = publishes.receive(60, TimeUnit.SECONDS).orElseThrow();
-                got.add(next.getTopic() + " " + new String(next.getPayloadAsBytes(), UTF_8));
+        try (var broker = start();
+                var client = new MqttClient(broker)) {
+            client.relay("last");
+            String bootstrap = "127.0.0.1:" + broker.port("kafka");
+            List<String> input = Stored.values(bootstrap, "in", "read_committed");
+            assertThat(input).filteredOn(it -> it.startsWith("at force")).hasSizeGreaterThan(1);
+            for (String output : OUTPUTS) {
+                assertThat(Stored.values(bootstrap, output, "read_committed"))
+                        .as(output)
+                        .isEqualTo(input);
             }
-            return got;
+        }
+    }
+
+    /** False if a message gets through with fewer forces. */
+    private boolean failsAtForce(int number) throws Exception {
+        var forcesLeft = new AtomicInteger(number);
+        try (var broker = start();
+                var client = new MqttClient(broker)) {
+            client.relay("before force " + number); // behind what the last failure has left
+            disk.faults(
+                    (operation, _) -> {
+                        if (operation == VolatileFileLayer.Operation.FORCE
+                                && forcesLeft.decrementAndGet() <= 0) {
+                            throw new IOException("the power fails");
+                        }
+                    });
+            String text = "at force " + number;
+            client.publish(text);
+            Await.until("it fails or arrives", () -> forcesLeft.get() <= 0 || client.has(text));
+            return forcesLeft.get() <= 0;
         } finally {
-            client.disconnect();
+            disk.crash();
+            disk.faults((_, _) -> {});
+        }
+    }
+
+    private static byte[] bundle() throws Exception {
+        return TestBundle.of("relay")
+                .provider("toy.Relay")
+                .imports("io.mortise.spi.queue,io.mortise.spi.record")
+                .imports("io.mortise.spi.transaction")
+                .source("toy.Relay", RELAY)
+                .bytes();
+    }
+
+    private EmbeddedBroker start() throws Exception {
+        return EmbeddedBroker.builder(data)
+                .plugins("protocol-mqtt", "protocol-kafka", "storage-segment")
+                .aroundLogs(
+                        (_, files) ->
+                                files instanceof DiskFileLayer it
+                                                && it.root().endsWith("logs/segment")
+                                        ? disk
+                                        : files)
+                .start();
+    }
+
+    /** Publishes to the relay's queue and subscribes to its three topics. */
+    private static final class MqttClient implements AutoCloseable {
+        private final Queue<String> received = new ConcurrentLinkedQueue<>();
+        private final Mqtt5AsyncClient client;
+
+        MqttClient(EmbeddedBroker broker) {
+            client =
+                    Mqtt5Client.builder()
+                            .serverHost("127.0.0.1")
+                            .serverPort(broker.port("mqtt"))
+                            .buildAsync();
+            client.connect().join();
+            client.subscribeWith()
+                    .topicFilter("+")
+                    .qos(MqttQos.AT_LEAST_ONCE)
+                    .callback(
+                            it ->
+                                    received.add(
+                                            it.getTopic()
+                                                    + " "
+                                                    + new String(it.getPayloadAsBytes(), UTF_8)))
+                    .send()
+                    .join();
+        }
+
+        void publish(String text) {
+            var _ =
+                    client.publishWith()
+                            .topic("in/x")
+                            .qos(MqttQos.AT_LEAST_ONCE)
+                            .payload(text.getBytes(UTF_8))
+                            .send();
+        }
+
+        boolean has(String text) {
+            return OUTPUTS.stream().allMatch(it -> received.contains(it + " " + text));
+        }
+
+        void relay(String text) {
+            publish(text);
+            Await.until("three topics have " + text, () -> has(text));
+        }
+
+        @Override
+        public void close() {
+            client.disconnect().exceptionally(_ -> null).join(); // a failed disk may have ended it
+            assertThat(received).doesNotHaveDuplicates();
         }
     }
 }

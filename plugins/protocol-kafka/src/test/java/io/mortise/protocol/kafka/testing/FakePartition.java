@@ -39,6 +39,7 @@ public final class FakePartition implements Partition {
     private long start;
     private long end;
     private int epoch;
+    private int looksUntilDurable;
     private boolean full;
     private volatile boolean cached = true;
     private volatile boolean late;
@@ -70,6 +71,11 @@ public final class FakePartition implements Partition {
             waiting.forEach(Runnable::run);
             waiting.clear();
         }
+    }
+
+    /** Has its last record become durable only behind so many calls of {@link #highWatermark}. */
+    public synchronized void durableAfter(int looks) {
+        looksUntilDurable = looks;
     }
 
     /** Leads under the next epoch. */
@@ -112,7 +118,11 @@ public final class FakePartition implements Partition {
 
     @Override
     public synchronized long highWatermark() {
-        return end;
+        if (looksUntilDurable == 0) {
+            return end;
+        }
+        looksUntilDurable--;
+        return end - 1;
     }
 
     @Override

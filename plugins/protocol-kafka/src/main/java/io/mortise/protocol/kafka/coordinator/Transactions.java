@@ -138,10 +138,15 @@ public final class Transactions implements AutoCloseable {
     /** AddPartitionsToTxn and AddOffsetsToTxn, which producers of version 1 send. */
     public CompletableFuture<Outcome> enlist(
             TransactionalProducer producer, Collection<TopicPartition> partitions) {
+        return enlist(producer, partitions, TransactionVersion.TV_1);
+    }
+
+    private CompletableFuture<Outcome> enlist(
+            TransactionalProducer producer,
+            Collection<TopicPartition> partitions,
+            TransactionVersion version) {
         return pass(
-                producer,
-                partitions,
-                state -> rules.enlist(state, producer, partitions, TransactionVersion.TV_1));
+                producer, partitions, state -> rules.enlist(state, producer, partitions, version));
     }
 
     /** Whether all partitions are enlisted: TRANSACTION_ABORTABLE if not. */
@@ -173,15 +178,7 @@ public final class Transactions implements AutoCloseable {
         }
         CompletableFuture<Outcome> asked =
                 enlist
-                        ? pass(
-                                producer,
-                                partitions,
-                                state ->
-                                        rules.enlist(
-                                                state,
-                                                producer,
-                                                partitions,
-                                                TransactionVersion.TV_2))
+                        ? enlist(producer, partitions, TransactionVersion.TV_2)
                         : verify(producer, partitions);
         return asked.thenApply(
                 outcome -> {

@@ -18,8 +18,8 @@ import java.util.Set;
 
 /**
  * The rights of one client, as Kafka asks for them. The log tells the operator what a client is
- * refused that names it; {@link #seesTopic} and {@link #seesGroup} are for lists, which leave out
- * what the client may not see.
+ * refused that names it; {@link #seesTopic} and its kind are for lists, which leave out what the
+ * client may not see.
  */
 final class Access {
     /** Kafka's name of the only cluster resource. */
@@ -58,14 +58,17 @@ final class Access {
     private Access() {}
 
     static boolean topic(Identity client, Operation operation, String name) {
-        return client.may(operation, ResourceType.TOPIC, name)
-                || refused(client, operation, ResourceType.TOPIC, name);
+        return check(client, operation, ResourceType.TOPIC, name);
     }
 
-    private static boolean refused(
+    /** Whether it is allowed; the log is told if not. */
+    private static boolean check(
             Identity client, Operation operation, ResourceType type, String name) {
-        client.refused(operation, type, name);
-        return false;
+        boolean allowed = client.may(operation, type, name);
+        if (!allowed) {
+            client.refused(operation, type, name);
+        }
+        return allowed;
     }
 
     /**
@@ -84,8 +87,7 @@ final class Access {
     }
 
     static boolean group(Identity client, Operation operation, String id) {
-        return client.may(operation, ResourceType.GROUP, id)
-                || refused(client, operation, ResourceType.GROUP, id);
+        return check(client, operation, ResourceType.GROUP, id);
     }
 
     static boolean cluster(Identity client, Operation operation) {
@@ -98,8 +100,7 @@ final class Access {
     }
 
     static boolean describeTopic(Identity client, String name) {
-        return seesTopic(client, name)
-                || refused(client, Operation.DESCRIBE, ResourceType.TOPIC, name);
+        return check(client, Operation.DESCRIBE, ResourceType.TOPIC, name);
     }
 
     static boolean seesGroup(Identity client, String id) {
@@ -107,7 +108,20 @@ final class Access {
     }
 
     static boolean describeGroup(Identity client, String id) {
-        return seesGroup(client, id) || refused(client, Operation.DESCRIBE, ResourceType.GROUP, id);
+        return check(client, Operation.DESCRIBE, ResourceType.GROUP, id);
+    }
+
+    /** To produce under a transactional id. */
+    static boolean writeTransaction(Identity client, String id) {
+        return check(client, Operation.WRITE, ResourceType.TRANSACTION, id);
+    }
+
+    static boolean seesTransaction(Identity client, String id) {
+        return client.may(Operation.DESCRIBE, ResourceType.TRANSACTION, id);
+    }
+
+    static boolean describeTransaction(Identity client, String id) {
+        return check(client, Operation.DESCRIBE, ResourceType.TRANSACTION, id);
     }
 
     static boolean createTopic(Identity client, String name) {

@@ -73,7 +73,7 @@ record AddPartitionsToTxnHandler(Services services, TransactionCalls calls)
         String id = asked.transactionalId();
         boolean allowed =
                 request.version() >= OF_BROKERS
-                        || TransactionAccess.write(request.connection().identity(), id);
+                        || Access.writeTransaction(request.connection().identity(), id);
         Map<TopicPartition, Errors> errors = new HashMap<>();
         for (var topic : asked.topics()) {
             for (int index : topic.partitions()) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * What AlterConfigs or IncrementalAlterConfigs asks of one resource.
@@ -71,13 +72,15 @@ record ConfigEdits(List<Edit> edits, boolean resetsTheRest) {
         if (operation == OpType.APPEND) {
             values.addAll(split(value));
         } else {
-            values.removeAll(split(value));
+            split(value).forEach(values::remove);
         }
         return String.join(",", values);
     }
 
     private static List<String> split(String list) {
-        return list.isBlank() ? List.of() : List.of(list.trim().split("\\s*,\\s*"));
+        return list.isBlank()
+                ? List.of()
+                : Stream.of(list.trim().split(",")).map(String::trim).toList();
     }
 
     private static RefusedException refused(String why) {

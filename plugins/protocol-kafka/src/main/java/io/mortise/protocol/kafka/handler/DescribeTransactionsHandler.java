@@ -41,7 +41,7 @@ record DescribeTransactionsHandler(TransactionCalls calls)
 
     private CompletableFuture<TransactionState> describe(Request<?> request, String id) {
         Identity client = request.connection().identity();
-        if (!TransactionAccess.describe(client, id)) {
+        if (!Access.describeTransaction(client, id)) {
             return CompletableFuture.completedFuture(
                     failed(id, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
         }

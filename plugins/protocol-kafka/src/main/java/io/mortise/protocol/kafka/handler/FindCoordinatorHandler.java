@@ -50,7 +50,7 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
 
     private Coordinator find(Request<FindCoordinatorRequestData> request, String key) {
         if (request.message().keyType() == TRANSACTION) {
-            return TransactionAccess.describe(request.connection().identity(), key)
+            return Access.describeTransaction(request.connection().identity(), key)
                     ? here(request, key)
                     : failed(key, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null);
         }

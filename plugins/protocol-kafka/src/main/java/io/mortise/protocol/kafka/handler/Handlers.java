@@ -104,7 +104,9 @@ public final class Handlers {
                                         .all()
                                         .integer("group.share.max.share.sessions")));
         apis.add(Api.SHARE_GROUP_HEARTBEAT, new ShareGroupHeartbeatHandler(groups))
-                .add(Api.SHARE_GROUP_DESCRIBE, new ShareGroupDescribeHandler(groups))
+                .add(
+                        Api.SHARE_GROUP_DESCRIBE,
+                        new DescribeGroupsHandler<>(groups, GroupKind.share()))
                 .add(Api.SHARE_FETCH, new ShareFetchHandler(services, groups, sessions))
                 .add(Api.SHARE_ACKNOWLEDGE, new ShareAcknowledgeHandler(services, groups, sessions))
                 .add(Api.DESCRIBE_SHARE_GROUP_OFFSETS, new DescribeShareGroupOffsetsHandler(groups))
@@ -117,7 +119,9 @@ public final class Handlers {
                 .add(
                         Api.STREAMS_GROUP_HEARTBEAT,
                         new StreamsGroupHeartbeatHandler(services, groups, audit))
-                .add(Api.STREAMS_GROUP_DESCRIBE, new StreamsGroupDescribeHandler(groups));
+                .add(
+                        Api.STREAMS_GROUP_DESCRIBE,
+                        new DescribeGroupsHandler<>(groups, GroupKind.streams()));
     }
 
     private static void addGroups(
@@ -129,7 +133,7 @@ public final class Handlers {
                 .add(Api.HEARTBEAT, new HeartbeatHandler(groups))
                 .add(Api.LEAVE_GROUP, new LeaveGroupHandler(groups))
                 .add(Api.SYNC_GROUP, new SyncGroupHandler(groups))
-                .add(Api.DESCRIBE_GROUPS, new DescribeGroupsHandler(groups))
+                .add(Api.DESCRIBE_GROUPS, new DescribeGroupsHandler<>(groups, GroupKind.classic()))
                 .add(Api.LIST_GROUPS, new ListGroupsHandler(groups))
                 .add(
                         Api.DELETE_GROUPS,
@@ -138,6 +142,8 @@ public final class Handlers {
                         Api.OFFSET_DELETE,
                         new AuditedHandler<>(audit, new OffsetDeleteHandler(services, groups)))
                 .add(Api.CONSUMER_GROUP_HEARTBEAT, new ConsumerGroupHeartbeatHandler(groups))
-                .add(Api.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeHandler(groups));
+                .add(
+                        Api.CONSUMER_GROUP_DESCRIBE,
+                        new DescribeGroupsHandler<>(groups, GroupKind.consumer()));
     }
 }

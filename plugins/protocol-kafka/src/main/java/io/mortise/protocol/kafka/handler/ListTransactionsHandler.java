@@ -32,7 +32,7 @@ record ListTransactionsHandler(Services services, TransactionCalls calls)
                                                         .list(
                                                                 asked,
                                                                 id ->
-                                                                        TransactionAccess.sees(
+                                                                        Access.seesTransaction(
                                                                                 client, id),
                                                                 aside))
                         : CompletableFuture.supplyAsync(

@@ -24,7 +24,7 @@ record TransactionCalls(TransactionCoordinators coordinators) {
             Request<?> request,
             String id,
             Function<Transactions, CompletableFuture<Outcome>> call) {
-        return TransactionAccess.write(request.connection().identity(), id)
+        return Access.writeTransaction(request.connection().identity(), id)
                 ? callAllowed(request, call)
                 : CompletableFuture.completedFuture(
                         Outcome.failed(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
@@ -47,7 +47,7 @@ record TransactionCalls(TransactionCoordinators coordinators) {
             TransactionalProducer producer,
             Collection<TopicPartition> partitions,
             boolean enlist) {
-        if (!TransactionAccess.write(request.connection().identity(), producer.transactionalId())) {
+        if (!Access.writeTransaction(request.connection().identity(), producer.transactionalId())) {
             return CompletableFuture.completedFuture(
                     new Admission(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null));
         }

@@ -14,11 +14,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,32 +42,21 @@ import java.util.stream.IntStream;
  * prints each record and commits.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ClientProgramsTest {
     private static final int COPIED = 100;
     private static final int VERIFIED = 2_000;
-    private static final int TO_COMPACT = 300_000;
 
     private final List<ForeignProgram> programs = new ArrayList<>();
     private Path folder;
     private KafkaBroker broker;
     private Admin admin;
-    private ForeignProgram compactionTester;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
-        // What is still in the ring is read as it was written.
-        String config = "logs: {compactionCheckSeconds: 1, ringBytes: 1MB}";
-        broker = new KafkaBroker(folder.resolve("data"), config);
+        broker = new KafkaBroker(folder.resolve("data"));
         admin = broker.admin();
-        // It ends by waiting 20 s for more records: the other tests run meanwhile.
-        compactionTester =
-                tool(
-                        "LogCompactionTester --duplicates 20 --percent-deletes 10 --sleep 3"
-                                + " --messages "
-                                + TO_COMPACT);
     }
 
     @AfterAll
@@ -128,20 +114,6 @@ class ClientProgramsTest {
         assertThat(records(consumer.finish(), "record_data"))
                 .containsExactlyInAnyOrderElementsOf(acknowledged);
         assertThat(Stored.offsets(admin, "verifier")).isEqualTo(VERIFIED);
-    }
-
-    @Test
-    @Order(Integer.MAX_VALUE)
-    void logCompactionTesterFindsTheLastValueOfEveryKey() throws Exception {
-        assertThat(compactionTester.finish())
-                .contains(", 0 mismatches", "Data verification is completed");
-        String topic =
-                admin.listTopics().names().get().stream()
-                        .filter(name -> name.startsWith("log-cleaner-test"))
-                        .findAny()
-                        .orElseThrow();
-        int left = Stored.values(broker.bootstrap(), topic, "read_uncommitted").size();
-        assertThat(left).isLessThan(TO_COMPACT / 2);
     }
 
     /** Runs a library's program, checks what it has left, and gives what it printed. */

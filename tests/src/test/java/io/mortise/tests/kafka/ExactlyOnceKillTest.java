@@ -16,8 +16,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,8 +43,12 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Kafka's own exactly-once programs, unchanged, while the broker's process is killed. */
+/**
+ * Kafka's own exactly-once programs, unchanged, while the broker's process is killed. A {@link
+ * CompactionRun} waits beside them, since they take as long as it does.
+ */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExactlyOnceKillTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
@@ -55,6 +62,7 @@ class ExactlyOnceKillTest {
     private int processes;
     private JavaProcess broker;
     private TransactionClients clients;
+    private CompactionRun compaction;
 
     /** The broker's process: data directory and Kafka's port. */
     static final class Broker {
@@ -71,17 +79,21 @@ class ExactlyOnceKillTest {
     }
 
     @BeforeAll
-    void start(@TempDir Path directory) throws Exception {
+    void start(@TempDir Path directory, @TempDir Path ofCompaction) throws Exception {
+        compaction = new CompactionRun(ofCompaction);
         home = directory;
         try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
         startBroker();
-        clients = new TransactionClients("127.0.0.1:" + port);
+        clients =
+                new TransactionClients(
+                        "127.0.0.1:" + port, Map.of("reconnect.backoff.max.ms", 100));
     }
 
     @AfterAll
     void stop() {
+        compaction.close();
         broker.close();
         clients.close();
     }
@@ -163,6 +175,7 @@ class ExactlyOnceKillTest {
                         """
                         bootstrap.servers=%s
                         processing.guarantee=exactly_once_v2
+                        reconnect.backoff.max.ms=100
                         state.dir=%s
                         """
                                 .formatted(clients.bootstrap, home.resolve("streams")));
@@ -210,6 +223,12 @@ class ExactlyOnceKillTest {
         }
         await("all are due", () -> clients.committed("later").contains("last"));
         assertThat(clients.committed("later")).isEqualTo(records);
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void logCompactionTesterFindsTheLastValueOfEveryKey() throws Exception {
+        compaction.verify();
     }
 
     /**

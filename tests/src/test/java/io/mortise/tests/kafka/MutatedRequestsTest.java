@@ -84,6 +84,7 @@ class MutatedRequestsTest {
     private final Set<ApiKeys> answered = EnumSet.noneOf(ApiKeys.class);
     private Socket socket = new Socket();
     private int port;
+    private int logins;
 
     @Test
     void eachIsAnsweredOrEndsItsConnectionAndHarmsNobodyElse(@TempDir Path data) throws Exception {
@@ -117,13 +118,17 @@ class MutatedRequestsTest {
                   - {principal: "User:ANONYMOUS", resource: all, pattern: "*"}
                   - {principal: "User:ANONYMOUS", resource: cluster, pattern: kafka-cluster}
                 """;
+        String config =
+                """
+                plugins:
+                  protocol-kafka: {connections.max.idle.ms: %d}
+                  auth-builtin: {iterations: 10000}
+                """
+                        .formatted(IDLE_MILLIS);
         return new KafkaBroker(
                 EmbeddedBroker.builder(data)
                         .plugins("storage-segment", "protocol-kafka", "auth-builtin")
-                        .config(
-                                "plugins: {protocol-kafka: {connections.max.idle.ms: "
-                                        + IDLE_MILLIS
-                                        + "}}")
+                        .config(config)
                         .users(UsersFile.read("users.yaml", rules))
                         .start());
     }
@@ -191,8 +196,10 @@ class MutatedRequestsTest {
         }
     }
 
+    /** From changing loopback addresses: after ten refusals, one address waits for each further. */
     private void beginLogin() throws IOException {
         socket.close();
+        connect(InetAddress.ofLiteral("127.0.0." + (1 + logins++ % 250)));
         write(requests.handshake());
         read(ApiKeys.SASL_HANDSHAKE, (short) 1, new SaslHandshakeResponseData());
     }
@@ -242,11 +249,15 @@ class MutatedRequestsTest {
         };
     }
 
+    private void connect(InetAddress from) throws IOException {
+        socket = new Socket(InetAddress.getLoopbackAddress(), port, from, 0);
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout(PATIENCE_MILLIS);
+    }
+
     private void write(byte[] frame) throws IOException {
         if (!socket.isConnected() || socket.isClosed()) {
-            socket = new Socket(InetAddress.getLoopbackAddress(), port);
-            socket.setTcpNoDelay(true);
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            connect(InetAddress.getLoopbackAddress());
         }
         ByteBuffer sized = ByteBuffer.allocate(Integer.BYTES + frame.length).putInt(frame.length);
         socket.getOutputStream().write(sized.put(frame).array());

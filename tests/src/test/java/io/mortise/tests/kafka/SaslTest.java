@@ -2,23 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.kafka;
 
+import static io.mortise.tests.kafka.SecuredBroker.assertRefused;
+import static io.mortise.tests.kafka.SecuredBroker.topics;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.JWSHeader;
-import com.nimbusds.jose.crypto.ECDSASigner;
-import com.nimbusds.jose.jwk.Curve;
-import com.nimbusds.jose.jwk.ECKey;
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
-import com.nimbusds.jwt.JWTClaimsSet;
-import com.nimbusds.jwt.SignedJWT;
-
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.amqp.ForeignProgram;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -29,12 +22,10 @@ import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.DuplicateResourceException;
-import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.UnacceptableCredentialException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.Struct;
-import org.apache.kafka.common.security.oauthbearer.ClientJwtValidator;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,8 +41,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,18 +51,16 @@ import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.PasswordCallback;
 
 /**
- * Logging in by SCRAM, OAUTHBEARER and certificates, and administering users by their SCRAM keys.
+ * Logging in by PLAIN, SCRAM and certificates, and administering users by their SCRAM keys.
+ * Refusals are slow from the eleventh on, so {@link TokenLoginTest} has a broker of its own.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
 class SaslTest {
     private static final String SHA_256 = "SCRAM-SHA-256";
     private static final String SHA_512 = "SCRAM-SHA-512";
-    private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
-    private static final String ISSUER = "https://id.example";
 
     private Path folder;
-    private ECKey signer;
     private SecuredBroker broker;
     private Admin root;
     private ConfigsScript script;
@@ -82,8 +69,6 @@ class SaslTest {
     void start(@TempDir Path files, @TempDir Path data) throws Exception {
         folder = files;
         script = new ConfigsScript();
-        signer = new ECKeyGenerator(Curve.P_256).generate();
-        Files.writeString(folder.resolve("jwks.json"), new JWKSet(signer).toString());
         String certificate =
                 "openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj"
                         + " /O=Plant/CN=%1$s -keyout %1$s.key -out %1$s.crt";
@@ -96,17 +81,16 @@ class SaslTest {
         }
         String config =
                 """
-                  auth-jwt: {keys: "%1$sjwks.json", issuer: "%2$s", audience: mortise, clockSkewSeconds: 0}
                   protocol-kafka:
                     connections.max.reauth.ms: 3600000
                     ssl.principal.mapping.rules: "RULE:^CN=(.*),O=Plant$/$1/L,DEFAULT"
                 listeners:
                   kafka-tls:
                     protocol: kafka
-                    tls: {certificate: %3$s/server.crt, key: %3$s/server.key, clients: %3$s/ca.crt}
+                    tls: {certificate: %1$s/server.crt, key: %1$s/server.key, clients: %1$s/ca.crt}
                 """
-                        .formatted(folder.toUri(), ISSUER, folder);
-        broker = new SecuredBroker(data, config, "auth-jwt");
+                        .formatted(folder);
+        broker = new SecuredBroker(data, config);
         root = Admin.create(broker.as(SHA_512, "root", "root-secret"));
         root.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
     }
@@ -116,7 +100,6 @@ class SaslTest {
         script.close();
         root.close();
         broker.close();
-        System.clearProperty(ALLOWED_URLS);
     }
 
     @ParameterizedTest
@@ -328,73 +311,6 @@ class SaslTest {
     }
 
     @Test
-    void aTokenNamesItsUser() throws Exception {
-        broker.command("acl add --user service --operation describe t");
-
-        assertThat(topics(bearer(token(signer, claims())))).containsExactly("t");
-        assertRefused(bearer(token(signer, claims().issuer("other"))), "another issuer");
-        assertRefused(bearer(token(signer, claims().audience("other"))), "another audience");
-        assertRefused(
-                bearer(token(new ECKeyGenerator(Curve.P_256).generate(), claims())),
-                "not signed by a known key");
-    }
-
-    /** kcat cannot be given a signed token, so librdkafka gets it from Python. */
-    @Test
-    void librdkafkaLogsInWithAToken() throws Exception {
-        Files.writeString(
-                folder.resolve("bearer.py"),
-                """
-                import sys, time
-                from confluent_kafka import Producer
-                producer = Producer({
-                    'bootstrap.servers': sys.argv[1], 'security.protocol': 'SASL_PLAINTEXT',
-                    'sasl.mechanism': 'OAUTHBEARER', 'oauth_cb': lambda _: (sys.argv[2], time.time() + 600)})
-                producer.produce('t', b'x', on_delivery=lambda error, _: print('error:', error))
-                producer.flush(120)
-                """);
-        String token = token(signer, claims().subject("root"));
-
-        assertThat(run("/usr/bin/python3 bearer.py " + broker.bootstrap() + " " + token))
-                .contains("error: None");
-    }
-
-    @Test
-    void anUnsignedTokenIsRefused() throws Exception {
-        assertRefused(
-                broker.sasl(
-                        "OAUTHBEARER",
-                        "oauthbearer.OAuthBearerLoginModule required"
-                                + " unsecuredLoginStringClaim_sub=\"root\""),
-                "token");
-    }
-
-    @Test
-    void aSessionLastsAsLongAsItsTokenAndIsRenewedByTheSameUserOnly() throws Exception {
-        try (var client = new SchemaClient(broker.port("kafka"), "")) {
-            assertThat(lifetime(show(client, claims()))).isBetween(1L, 600_000L);
-            assertThat(lifetime(show(client, claims().expirationTime(in(7_200)))))
-                    .isEqualTo(3_600_000);
-            assertThat(show(client, claims().subject("root")).toString())
-                    .contains("for nobody else");
-            assertThat(client.ended()).isTrue();
-        }
-        try (var client = new SchemaClient(broker.port("kafka"), "")) {
-            assertThat(show(client, claims().expirationTime(in(-1))).toString())
-                    .contains("expired");
-        }
-    }
-
-    private static long lifetime(Struct answer) {
-        return (Long) answer.get("session_lifetime_ms");
-    }
-
-    private Struct show(SchemaClient client, JWTClaimsSet.Builder claims) throws Exception {
-        client.call(ApiKeys.SASL_HANDSHAKE, 1, Map.of("mechanism", "OAUTHBEARER"));
-        return client.authenticate("n,,\1auth=Bearer " + token(signer, claims) + "\1trace=x\1\1");
-    }
-
-    @Test
     void kafkasClientLogsInAgainOnItsConnectionAndNoTokenIsOfferedUnasked(@TempDir Path data)
             throws Exception {
         try (var brief =
@@ -414,70 +330,6 @@ class SaslTest {
                         .containsExactly("PLAIN", SHA_256, SHA_512);
             }
         }
-    }
-
-    /**
-     * The third connection, whose token lasts a second longer, shows when the others have expired.
-     */
-    @Test
-    void anExpiredSessionMayFinishLoggingInAndDoNothingElse() throws Exception {
-        try (var renewing = new SchemaClient(broker.port("kafka"), "");
-                var stalling = new SchemaClient(broker.port("kafka"), "");
-                var idle = new SchemaClient(broker.port("kafka"), "")) {
-            Date expiry = in(4);
-            for (SchemaClient client : List.of(renewing, stalling)) {
-                show(client, claims().expirationTime(expiry));
-                client.call(ApiKeys.SASL_HANDSHAKE, 1, Map.of("mechanism", "OAUTHBEARER"));
-            }
-            show(idle, claims().expirationTime(Date.from(expiry.toInstant().plusSeconds(1))));
-            assertThat(idle.ended()).isTrue();
-
-            assertThat(
-                            lifetime(
-                                    renewing.authenticate(
-                                            "n,,\1auth=Bearer "
-                                                    + token(signer, claims())
-                                                    + "\1\1")))
-                    .isPositive();
-            assertThat(renewing.call(ApiKeys.METADATA, 1, Map.of()).getArray("brokers")).hasSize(1);
-            stalling.send(ApiKeys.METADATA, 1, Map.of());
-            assertThat(stalling.ended()).isTrue();
-        }
-    }
-
-    private static JWTClaimsSet.Builder claims() {
-        return new JWTClaimsSet.Builder()
-                .subject("service")
-                .issuer(ISSUER)
-                .audience("mortise")
-                .claim("scope", "kafka")
-                .expirationTime(in(600));
-    }
-
-    private static Date in(long seconds) {
-        return Date.from(Instant.now().plusSeconds(seconds));
-    }
-
-    private static String token(ECKey key, JWTClaimsSet.Builder claims) throws JOSEException {
-        var token = new SignedJWT(new JWSHeader(JWSAlgorithm.ES256), claims.build());
-        token.sign(new ECDSASigner(key));
-        return token.serialize();
-    }
-
-    /** Kafka's own handler, with the token in a file. */
-    private Map<String, Object> bearer(String token) throws IOException {
-        Path file = Files.writeString(Files.createTempFile(folder, "token", ""), token);
-        String url = file.toUri().toURL().toString();
-        System.setProperty(ALLOWED_URLS, url);
-        Map<String, Object> config =
-                broker.sasl("OAUTHBEARER", "oauthbearer.OAuthBearerLoginModule required");
-        config.put(
-                "sasl.login.callback.handler.class",
-                "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler");
-        config.put("sasl.oauthbearer.token.endpoint.url", url);
-        // The default one needs jose4j, which clients do not have.
-        config.put("sasl.oauthbearer.jwt.validator.class", ClientJwtValidator.class);
-        return config;
     }
 
     @Test
@@ -525,27 +377,8 @@ class SaslTest {
                         "ssl.keystore.key", Files.readString(folder.resolve(name + ".key"))));
     }
 
-    private static Set<String> topics(Map<String, Object> login) throws Exception {
-        try (Admin admin = Admin.create(login)) {
-            return admin.listTopics().names().get();
-        }
-    }
-
-    private static void assertRefused(Map<String, Object> login, String why) {
-        assertThatThrownBy(() -> topics(login))
-                .hasCauseInstanceOf(SaslAuthenticationException.class)
-                .hasMessageContaining(why);
-    }
-
     /** What a program prints that ends well. */
     private String run(String line) throws Exception {
-        Process process =
-                new ProcessBuilder(line.split(" "))
-                        .directory(folder.toFile())
-                        .redirectErrorStream(true)
-                        .start();
-        String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor()).as(printed).isZero();
-        return printed;
+        return ForeignProgram.run(folder, "", line.split(" "));
     }
 }

@@ -3,6 +3,7 @@
 package io.mortise.tests.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,6 +17,7 @@ import io.mortise.spi.admin.Administration;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -146,6 +149,19 @@ final class SecuredBroker implements AutoCloseable {
         int code = io.mortise.cli.Main.run(out, out, (line + " --data " + data).split(" "));
         assertThat(code).as(text.toString()).isZero();
         return text.toString();
+    }
+
+    /** What a client with these settings is shown. */
+    static Set<String> topics(Map<String, Object> login) throws Exception {
+        try (Admin admin = Admin.create(login)) {
+            return admin.listTopics().names().get();
+        }
+    }
+
+    static void assertRefused(Map<String, Object> login, String why) {
+        assertThatThrownBy(() -> topics(login))
+                .hasCauseInstanceOf(SaslAuthenticationException.class)
+                .hasMessageContaining(why);
     }
 
     /** The sum of a client's metrics of that name. */

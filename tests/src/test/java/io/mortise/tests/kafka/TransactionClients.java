@@ -42,9 +42,9 @@ final class TransactionClients implements AutoCloseable {
         this(bootstrap, Map.of());
     }
 
-    TransactionClients(String bootstrap, Map<String, Object> login) {
+    TransactionClients(String bootstrap, Map<String, Object> ofAllClients) {
         this.bootstrap = bootstrap;
-        this.common = new HashMap<>(login);
+        this.common = new HashMap<>(ofAllClients);
         common.put("bootstrap.servers", bootstrap);
         this.admin = Admin.create(common);
     }

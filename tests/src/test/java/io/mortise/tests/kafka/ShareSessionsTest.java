@@ -14,9 +14,15 @@ import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.admin.Administration;
 
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
+import org.apache.kafka.clients.admin.DescribeShareGroupsOptions;
+import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.RequestHeaderData;
@@ -30,6 +36,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -269,6 +276,61 @@ class ShareSessionsTest {
                 assertThatThrownBy(call::get).hasCauseInstanceOf(GroupAuthorizationException.class);
             }
         }
+    }
+
+    @Test
+    void aGroupOfAnyKindIsDescribedOnlyToWhoSeesItsTopics() throws Exception {
+        clients.prepare("seen", 1);
+        clients.produce("seen", 0, 1);
+        var config =
+                clients.config(
+                        "group.id",
+                        "readers",
+                        "group.protocol",
+                        "consumer",
+                        "auto.offset.reset",
+                        "earliest",
+                        "enable.auto.commit",
+                        false,
+                        "fetch.max.wait.ms",
+                        50);
+        try (var member = clients.member("seen");
+                var reader =
+                        new KafkaConsumer<>(
+                                config, new StringDeserializer(), new StringDeserializer())) {
+            reader.subscribe(List.of("seen"));
+            assertThat(KafkaBroker.poll(reader, 1)).hasSize(1);
+            poll(member, 1);
+            new Heartbeats(broker.port("kafka"), "seen").join("streams", "counters", "m");
+            for (var operations : operationsOnGroups()) {
+                assertThat(operations.get()).contains(AclOperation.READ, AclOperation.DELETE);
+            }
+
+            deny("TOPIC", "seen");
+
+            for (var operations : operationsOnGroups()) {
+                assertThatThrownBy(operations::get)
+                        .hasCauseInstanceOf(TopicAuthorizationException.class);
+            }
+        }
+    }
+
+    /** As the descriptions of a consumer group, a share group and a streams group tell them. */
+    private List<KafkaFuture<Set<AclOperation>>> operationsOnGroups() {
+        var consumer = new DescribeConsumerGroupsOptions().includeAuthorizedOperations(true);
+        var share = new DescribeShareGroupsOptions().includeAuthorizedOperations(true);
+        var streams = new DescribeStreamsGroupsOptions().includeAuthorizedOperations(true);
+        Admin admin = clients.admin;
+        return List.of(
+                admin.describeConsumerGroups(List.of("readers"), consumer)
+                        .all()
+                        .thenApply(it -> it.get("readers").authorizedOperations()),
+                admin.describeShareGroups(List.of("seen"), share)
+                        .all()
+                        .thenApply(it -> it.get("seen").authorizedOperations()),
+                admin.describeStreamsGroups(List.of("counters"), streams)
+                        .all()
+                        .thenApply(it -> it.get("counters").authorizedOperations()));
     }
 
     private void deny(String resource, String name) {

@@ -348,6 +348,8 @@
                 <configuration>
                     <systemPropertyVariables>
                         <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
+                        <!-- By default, a consumer of RocketMQ 5.x waits a second before it takes its queues. -->
+                        <rocketmq.client.rebalance.minInterval>50</rocketmq.client.rebalance.minInterval>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

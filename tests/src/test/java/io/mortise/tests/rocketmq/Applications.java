@@ -489,8 +489,15 @@ public final class Applications implements AutoCloseable {
         DefaultMQProducer producer =
                 clients.start(new DefaultMQProducer(name, true, traceTopic), _ -> {});
         String id = producer.send(message("traced")).getMsgId();
-        assertThat(clients.read(name, traceTopic).texts(2))
-                .anyMatch(it -> it.startsWith("Pub") && it.contains(id));
+        for (int i = 0; i < 9; i++) {
+            producer.send(message("more")); // 5.x sends traces by tens, or else after 5 s
+        }
+        Inbox inbox = clients.read(name, traceTopic);
+        String trace;
+        do {
+            trace = text(inbox.next());
+        } while (!trace.contains(id));
+        assertThat(trace).startsWith("Pub");
     }
 
     /**

@@ -45,7 +45,7 @@ class MigrationGuideTest {
 
     @Test
     void nothingIsLostDoubledOrOutOfOrder(@TempDir Path folder) throws Exception {
-        try (var old = new RealRocketMq(folder);
+        try (var old = RealRocketMq.start(folder);
                 var before = new RocketClients(old.address())) {
             String guide =
                     Files.readString(

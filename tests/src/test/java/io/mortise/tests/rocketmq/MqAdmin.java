@@ -27,7 +27,7 @@ final class MqAdmin extends MQAdminStartup {
         var both = new PrintStream(printed, true, UTF_8);
         System.setOut(both);
         System.setErr(both);
-        try {
+        try (var _ = new ShutdownWaker()) {
             SUB_COMMANDS.clear(); // some keep the clients of their last run
             main0(line.split(" ", -1), RocketClients.signing("nobody", "has-users"));
         } finally {

@@ -39,7 +39,7 @@ class RealRocketMqTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        rocketMq = new RealRocketMq(folder);
+        rocketMq = RealRocketMq.start(folder);
     }
 
     @AfterAll

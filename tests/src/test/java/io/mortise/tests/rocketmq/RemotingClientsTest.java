@@ -13,7 +13,12 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /** The 4.x and 5.x remoting clients, unchanged. */
@@ -38,16 +43,38 @@ class RemotingClientsTest {
                     "keepsNamespacesApart",
                     "traces");
 
+    private static final Map<String, Future<?>> RUNS = new HashMap<>();
     private static @Nullable EmbeddedBroker broker;
+    private static @Nullable ExecutorService threads;
 
+    /** The applications run side by side: most of their time they wait for the clients' timers. */
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
         broker = RocketBroker.builder(data, RocketBroker.QUICK).start();
+        String address = RocketBroker.address(broker);
+        threads = Executors.newFixedThreadPool(6);
+        for (String name : APPLICATIONS) {
+            for (Release release : Release.values()) {
+                RUNS.put(name + release, threads.submit(() -> run(release, name, address)));
+            }
+        }
+    }
+
+    private static void run(Release release, String application, String address) {
+        try {
+            release.run(application, address);
+        } catch (Throwable failure) {
+            throw new AssertionError(failure);
+        }
     }
 
     @AfterAll
     static void stop() {
+        threads.shutdownNow();
+        threads.close();
         broker.close();
+        RUNS.clear();
+        threads = null;
         broker = null;
     }
 
@@ -61,7 +88,7 @@ class RemotingClientsTest {
 
     @ParameterizedTest
     @MethodSource("applications")
-    void works(String application, Release release) throws Throwable {
-        release.run(application, RocketBroker.address(broker));
+    void works(String application, Release release) throws Exception {
+        RUNS.get(application + release).get();
     }
 }

@@ -48,6 +48,7 @@ final class RocketClients implements AutoCloseable {
     private final String address;
     private final @Nullable RPCHook hook;
     private final List<Runnable> stops = new ArrayList<>();
+    private final ShutdownWaker waker = new ShutdownWaker();
 
     /** Prepares a client before it starts. */
     interface Setup<T> {
@@ -182,6 +183,8 @@ final class RocketClients implements AutoCloseable {
 
     @Override
     public void close() {
-        stops.reversed().forEach(Runnable::run);
+        try (waker) {
+            stops.reversed().forEach(Runnable::run);
+        }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.rocketmq.RealRocketMq;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,7 +43,7 @@ class BesideRocketMqTest {
 
     @Test
     void examplesAndMqadmin() throws Exception {
-        try (var peer = new RocketMqPeer(folder);
+        try (var peer = RealRocketMq.withProxy(folder);
                 GrpcBroker bed = GrpcBroker.start(folder.resolve("mortise"))) {
             assertSame(
                     new Session(bed.broker.port("rocketmq"))::run,
@@ -52,8 +53,12 @@ class BesideRocketMqTest {
 
     @Test
     void anApplicationOfGrpc() throws Exception {
-        try (var peer = new RocketMqPeer(folder);
-                GrpcClients theirs = peer.clients();
+        try (var peer = RealRocketMq.withProxy(folder);
+                GrpcClients theirs =
+                        new GrpcClients(
+                                "127.0.0.1:" + peer.nameServerPort,
+                                "127.0.0.1:" + peer.brokerPort,
+                                "127.0.0.1:" + peer.grpcPort);
                 GrpcBroker bed = GrpcBroker.start(folder.resolve("mortise"))) {
             assertSame(new GrpcApplication(bed)::run, new GrpcApplication(theirs)::run);
         }
@@ -173,7 +178,7 @@ class BesideRocketMqTest {
 
             Tool(String... arguments) throws IOException {
                 process =
-                        new ProcessBuilder(RocketMqPeer.tool(port, arguments))
+                        new ProcessBuilder(RealRocketMq.tool(port, arguments))
                                 .redirectErrorStream(true)
                                 .redirectOutput(output.toFile())
                                 .start();

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.tests.rocketmq.ShutdownWaker;
+
 import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientConfigurationBuilder;
 import org.apache.rocketmq.client.apis.ClientException;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.MessageListener;
+import org.apache.rocketmq.client.apis.consumer.PushConsumer;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.MessageBuilder;
 import org.apache.rocketmq.client.apis.message.MessageView;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /** The 5.x clients of one broker, which is set up as mqadmin does it. They are closed with this. */
@@ -47,6 +51,7 @@ class GrpcClients implements AutoCloseable {
     final String brokerAddress;
     private final String endpoints;
     private final List<AutoCloseable> clients = new CopyOnWriteArrayList<>();
+    private final ExecutorService closers = Executors.newCachedThreadPool();
     private @Nullable DefaultMQAdminExt admin;
     private volatile boolean tls = true;
 
@@ -187,18 +192,27 @@ class GrpcClients implements AutoCloseable {
         return bodies;
     }
 
-    /** Closes the clients side by side: a push consumer takes seconds. */
+    /** Returns at once. Such a consumer waits for its poll to end, which takes seconds. */
+    void beginClosingPushConsumers() {
+        clients.stream().filter(PushConsumer.class::isInstance).forEach(this::beginClosing);
+    }
+
+    private void beginClosing(AutoCloseable client) {
+        clients.remove(client);
+        var _ =
+                closers.submit(
+                        () -> {
+                            try (var _ = new ShutdownWaker()) {
+                                client.close();
+                            }
+                            return null;
+                        });
+    }
+
+    /** Closes the clients side by side. */
     @Override
     public void close() {
-        try (var closers = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (AutoCloseable client : clients) {
-                var _ =
-                        closers.submit(
-                                () -> {
-                                    client.close();
-                                    return null;
-                                });
-            }
-        }
+        clients.forEach(this::beginClosing);
+        closers.close();
     }
 }

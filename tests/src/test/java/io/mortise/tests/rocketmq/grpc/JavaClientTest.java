@@ -33,6 +33,7 @@ import org.apache.rocketmq.client.apis.producer.SendReceipt;
 import org.apache.rocketmq.client.apis.producer.Transaction;
 import org.apache.rocketmq.client.apis.producer.TransactionResolution;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,6 +62,11 @@ class JavaClientTest {
     static void start(@TempDir Path data) throws Exception {
         bed = GrpcBroker.start(data);
         producer = bed.producer(bed.configuration());
+    }
+
+    @AfterEach
+    void stopPushConsumers() {
+        bed.beginClosingPushConsumers();
     }
 
     @AfterAll

@@ -12,6 +12,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.plugin.Definitions;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
@@ -29,6 +30,9 @@ import java.util.function.Function;
 public final class Groups implements Registration {
     /** What mqadmin reads messages as; it needs no creating. */
     private static final String TOOLS = "TOOLS_CONSUMER";
+
+    /** RocketMQ's measure is whether the first message is still in memory. */
+    private static final long YOUNG_QUEUE_BYTES = 1L << 30;
 
     private final Settings limits;
     private final DefinitionTable<GroupSettings> table;
@@ -69,6 +73,11 @@ public final class Groups implements Registration {
     public static RefusedException unknown(String name) {
         return new RefusedException(
                 Reason.UNKNOWN_RESOURCE, "subscription group '" + name + "' does not exist");
+    }
+
+    /** As in RocketMQ, a new group reads such a queue whole: also what came before the group. */
+    public static boolean young(Partition queue) {
+        return queue.logStartOffset() == 0 && queue.sizeInBytes() < YOUNG_QUEUE_BYTES;
     }
 
     private void checkRoom() {

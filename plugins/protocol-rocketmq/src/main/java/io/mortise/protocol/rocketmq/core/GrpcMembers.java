@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The clients of gRPC by group, for tools: the broker gives them their messages without. As in
- * RocketMQ, a producer's groups are its topics. Any thread.
+ * The clients of gRPC by group, as tools list them; deliveries do not depend on it. As in RocketMQ,
+ * a producer's groups are its topics. Any thread.
  */
 public final class GrpcMembers {
     private final Map<GroupId, Set<Member>> consumers = new HashMap<>();

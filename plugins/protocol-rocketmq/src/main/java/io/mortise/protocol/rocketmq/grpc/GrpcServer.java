@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.grpc;
 
+import io.mortise.connections.ConnectionSet;
 import io.mortise.protocol.rocketmq.core.Listening;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.pop.PopQueues;
@@ -12,9 +13,6 @@ import io.mortise.spi.protocol.Detector;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.netty.channel.Channel;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The listener of gRPC and its connections, for one run of the plugin. Any thread. */
@@ -25,7 +23,7 @@ public final class GrpcServer implements Registration {
     private final Services services;
     private final OptionalTls tls;
     private final Methods methods;
-    private final Map<GrpcClient, Channel> clients = new ConcurrentHashMap<>();
+    private final ConnectionSet<GrpcClient> clients = new ConnectionSet<>();
     private final Registration revocations;
 
     public GrpcServer(Services services, PopQueues pop, OptionalTls tls) {
@@ -46,12 +44,11 @@ public final class GrpcServer implements Registration {
     private void accept(Connection connection) {
         Channel channel = connection.channel();
         var client = new GrpcClient(services, methods, connection);
-        clients.put(client, channel);
+        clients.add(channel, client);
         services.traffic().connections().incrementAndGet();
         channel.closeFuture()
                 .addListener(
                         _ -> {
-                            clients.remove(client);
                             services.traffic().connections().decrementAndGet();
                             client.closed();
                         });
@@ -60,18 +57,14 @@ public final class GrpcServer implements Registration {
     }
 
     private void tell(Consumer<GrpcClient> task) {
-        clients.keySet().forEach(client -> client.loop().execute(() -> task.accept(client)));
+        clients.forEach(client -> client.loop().execute(() -> task.accept(client)));
     }
 
     /** Sends each client GOAWAY, and waits up to {@code timeoutNanos} for their calls to end. */
     public void drain(long timeoutNanos) {
         long deadline = services.clock().nanoTime() + timeoutNanos;
         tell(GrpcClient::goAway);
-        for (Channel channel : clients.values()) {
-            channel.closeFuture()
-                    .awaitUninterruptibly(
-                            deadline - services.clock().nanoTime(), TimeUnit.NANOSECONDS);
-        }
+        clients.awaitClosed(services.clock(), deadline);
     }
 
     @Override

@@ -5,6 +5,7 @@ package io.mortise.protocol.rocketmq.handler;
 import io.mortise.protocol.rocketmq.codec.Fields;
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.Groups;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.session.Member;
 import io.mortise.protocol.rocketmq.session.Rejection;
@@ -21,9 +22,6 @@ import java.util.concurrent.CompletionStage;
 
 /** Where queues begin and end, where groups are in them, and what is at an offset. */
 final class Offsets {
-    /** RocketMQ's measure is whether the first message is still in memory. */
-    private static final long YOUNG_QUEUE_BYTES = 1 << 30;
-
     private final Remoting remoting;
     private final Services services;
 
@@ -69,10 +67,6 @@ final class Offsets {
         request.reply("offset", Math.max(0, offset));
     }
 
-    /**
-     * As in RocketMQ, a new group reads a young queue whole: also what came before it found the
-     * queue.
-     */
     private boolean beginsAtZero(Request request, GroupId group, Partition partition) {
         Member member = remoting.clients().consumer(group, request.connection());
         boolean byTime =
@@ -82,8 +76,7 @@ final class Offsets {
                                 .equals("CONSUME_FROM_TIMESTAMP");
         return !byTime
                 && request.fields().flag("setZeroIfNotFound", true)
-                && partition.logStartOffset() == 0
-                && partition.sizeInBytes() < YOUNG_QUEUE_BYTES;
+                && Groups.young(partition);
     }
 
     void commit(Request request) {

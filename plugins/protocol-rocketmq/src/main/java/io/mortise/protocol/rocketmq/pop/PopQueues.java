@@ -5,11 +5,11 @@ package io.mortise.protocol.rocketmq.pop;
 import io.mortise.protocol.rocketmq.core.Catalog;
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.GroupSettings;
+import io.mortise.protocol.rocketmq.core.Groups;
 import io.mortise.protocol.rocketmq.core.Refusals;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TopicId;
-import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSource;
@@ -38,9 +38,6 @@ import java.util.function.Function;
 public final class PopQueues implements Registration {
     /** Of one group and topic; while so many are invisible, polls get no more. */
     private static final int MOST_INVISIBLE = 250_000;
-
-    /** A new group reads a partition from its beginning if that is still there and it has less. */
-    private static final long YOUNG_BYTES = 1L << 30;
 
     private record Key(GroupId group, TopicId topic) {
         String queueName() {
@@ -166,8 +163,7 @@ public final class PopQueues implements Registration {
         if (committed >= 0) {
             return committed;
         }
-        Partition partition = Catalog.partition(topic, index);
-        boolean young = partition.logStartOffset() == 0 && partition.sizeInBytes() < YOUNG_BYTES;
+        boolean young = Groups.young(Catalog.partition(topic, index));
         return earliest || young ? TopicQueue.EARLIEST : TopicQueue.LATEST;
     }
 

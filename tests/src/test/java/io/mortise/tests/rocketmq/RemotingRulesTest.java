@@ -292,6 +292,10 @@ class RemotingRulesTest {
                                                     + " >','expressionType':'SQL92'}}")
                                     .getRemark())
                     .contains("SQL92 expression");
+            String policy =
+                    "{'groupName':'g','groupRetryPolicy':{'customizedRetryPolicy':{'next':['5s']}}}";
+            assertThat(wire.call(200, "", policy).getRemark())
+                    .contains("'next' is no whole number");
             assertThat(wire.call(310, "a=p b=t e=0", "x".repeat(101)).getRemark())
                     .contains("maxMessageSize");
             assertThat(wire.call(310, "a=p b=t e=0 f=1", "not zlib").getRemark())

@@ -53,6 +53,9 @@ import apache.rocketmq.v2.UpdateOffsetRequest;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.process.KafkaRead;
 
+import org.apache.rocketmq.remoting.protocol.subscription.ExponentialRetryPolicy;
+import org.apache.rocketmq.remoting.protocol.subscription.GroupRetryPolicyType;
+import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 import org.apache.rocketmq.shaded.com.google.protobuf.ByteString;
 import org.apache.rocketmq.shaded.com.google.protobuf.util.Durations;
 import org.apache.rocketmq.shaded.com.google.protobuf.util.Timestamps;
@@ -74,6 +77,7 @@ import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -308,6 +312,9 @@ class MethodsTest {
         assertThat(broken.receive(renewing)).hasSize(1);
         assertThat(client.receive(briefly("g", "held"))).isEmpty();
         assertThat(broken.receive(renewing)).as("the same attempt again").hasSize(1);
+        assertThat(broken.receive(briefly("g", "held").setAutoRenew(true).setAttemptId("second")))
+                .as("another attempt")
+                .isEmpty();
         broken.close();
         assertThat(polite.receive(renewing)).hasSize(1);
         assertThat(
@@ -488,33 +495,62 @@ class MethodsTest {
                                 != null);
     }
 
+    /** Opens the stream; {@code answers} gets its commands, and then its failure or "end". */
+    private static StreamObserver<TelemetryCommand> telemetry(
+            RawClient from, Queue<Object> answers) {
+        return MessagingServiceGrpc.newStub(from.stub.getChannel())
+                .telemetry(
+                        new StreamObserver<>() {
+                            @Override
+                            public void onNext(TelemetryCommand answer) {
+                                answers.add(answer);
+                            }
+
+                            @Override
+                            public void onError(Throwable failure) {
+                                answers.add(failure);
+                            }
+
+                            @Override
+                            public void onCompleted() {
+                                answers.add("end");
+                            }
+                        });
+    }
+
+    @Test
+    void aPushConsumerIsToldItsGroupsExponentialWaits() throws Exception {
+        var group = new SubscriptionGroupConfig();
+        group.setGroupName("doubling");
+        group.getGroupRetryPolicy().setType(GroupRetryPolicyType.EXPONENTIAL);
+        group.getGroupRetryPolicy()
+                .setExponentialRetryPolicy(new ExponentialRetryPolicy(100, 1000, 3));
+        bed.admin().createAndUpdateSubscriptionGroupConfig(bed.brokerAddress, group);
+        var said = TelemetryCommand.newBuilder();
+        said.getSettingsBuilder()
+                .setClientType(ClientType.PUSH_CONSUMER)
+                .getSubscriptionBuilder()
+                .setGroup(named("doubling"));
+        var answers = new LinkedBlockingQueue<Object>();
+
+        telemetry(connect(), answers).onNext(said.build());
+
+        var told = ((TelemetryCommand) answers.take()).getSettings().getBackoffPolicy();
+        assertThat(told.getCustomizedBackoff().getNextList())
+                .extracting(Durations::toMillis)
+                .startsWith(100L, 300L, 900L, 1000L)
+                .endsWith(1000L);
+    }
+
     @Test
     void aGoodbyeLeavesTheTelemetryStreamToTheClient() throws Exception {
         RawClient leaving = connect();
         var answers = new LinkedBlockingQueue<Object>();
-        StreamObserver<TelemetryCommand> commands =
-                MessagingServiceGrpc.newStub(leaving.stub.getChannel())
-                        .telemetry(
-                                new StreamObserver<>() {
-                                    @Override
-                                    public void onNext(TelemetryCommand answer) {
-                                        answers.add(answer.getCommandCase());
-                                    }
-
-                                    @Override
-                                    public void onError(Throwable failure) {
-                                        answers.add(failure);
-                                    }
-
-                                    @Override
-                                    public void onCompleted() {
-                                        answers.add("end");
-                                    }
-                                });
+        StreamObserver<TelemetryCommand> commands = telemetry(leaving, answers);
         var settings = TelemetryCommand.newBuilder();
         settings.getSettingsBuilder().setClientType(ClientType.PRODUCER);
         commands.onNext(settings.build());
-        assertThat(answers.take()).hasToString("SETTINGS");
+        assertThat(((TelemetryCommand) answers.take()).hasSettings()).isTrue();
 
         assertThat(
                         leaving.stub
@@ -525,7 +561,7 @@ class MethodsTest {
                 .isEqualTo(Code.OK);
 
         commands.onNext(settings.build());
-        assertThat(answers.take()).hasToString("SETTINGS");
+        assertThat(((TelemetryCommand) answers.take()).hasSettings()).isTrue();
         commands.onCompleted();
         assertThat(answers.take()).isEqualTo("end");
     }

@@ -4,8 +4,13 @@ package io.mortise.protocol.rocketmq.core;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
 import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.MalformedException;
 
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.DoubleStream;
 
 /**
  * What mqadmin sets on a consumer group, by RocketMQ's names.
@@ -21,6 +26,8 @@ public record GroupSettings(
         Fields retryPolicy) {
     public static final GroupSettings DEFAULT = of(Fields.NONE);
 
+    private static final int EXPONENTIAL_STEPS = 32;
+
     /** Reads RocketMQ's SubscriptionGroupConfig. */
     public static GroupSettings of(Fields config) {
         return new GroupSettings(
@@ -30,6 +37,27 @@ public record GroupSettings(
                 config.flag("notifyConsumerIdsChangedEnable", true),
                 config.integer("retryMaxTimes", 16),
                 config.object("groupRetryPolicy"));
+    }
+
+    /**
+     * The wait before each retry by its policy; empty if that names none.
+     *
+     * @throws MalformedException the policy cannot be read
+     */
+    public List<Long> retryMillis() {
+        if (!retryPolicy.text("type", "").equals("EXPONENTIAL")) {
+            return retryPolicy.object("customizedRetryPolicy").list("next").stream()
+                    .map(wait -> new Fields(Collections.singletonMap("next", wait)).number("next"))
+                    .toList();
+        }
+        Fields exponential = retryPolicy.object("exponentialRetryPolicy");
+        long most = exponential.number("max", TimeUnit.HOURS.toMillis(2));
+        long multiplier = exponential.number("multiplier", 2);
+        double first = (double) exponential.number("initial", 5000);
+        return DoubleStream.iterate(first, wait -> wait * multiplier)
+                .limit(EXPONENTIAL_STEPS)
+                .mapToObj(wait -> Math.min((long) wait, most))
+                .toList();
     }
 
     /** What {@link #of} reads. */

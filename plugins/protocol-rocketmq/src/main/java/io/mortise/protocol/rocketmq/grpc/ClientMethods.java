@@ -21,11 +21,9 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** What every client asks: routes, its settings, and that it is there. */
@@ -38,8 +36,6 @@ record ClientMethods(Services services, Lookups lookups) {
      * A push consumer that shuts down waits for its poll, so this is shorter than RocketMQ's 20 s.
      */
     private static final long POLL_MILLIS = 5000;
-
-    private static final int EXPONENTIAL_STEPS = 32;
 
     void queryRoute(Request request) {
         var query = Requests.QueryRoute.read(request.bytes());
@@ -182,23 +178,7 @@ record ClientMethods(Services services, Lookups lookups) {
      * levels.
      */
     private List<Long> retryMillis(GroupSettings group) {
-        var policy = group.retryPolicy();
-        List<Long> waits = new ArrayList<>();
-        if (policy.text("type", "").equals("EXPONENTIAL")) {
-            var exponential = policy.object("exponentialRetryPolicy");
-            double wait = exponential.number("initial", 5000);
-            for (int i = 0; i < EXPONENTIAL_STEPS; i++) {
-                waits.add(
-                        Math.min(
-                                (long) wait,
-                                exponential.number("max", TimeUnit.HOURS.toMillis(2))));
-                wait *= exponential.number("multiplier", 2);
-            }
-        } else {
-            policy.object("customizedRetryPolicy")
-                    .list("next")
-                    .forEach(wait -> waits.add(Long.valueOf(wait.toString())));
-        }
+        List<Long> waits = group.retryMillis();
         return (waits.isEmpty() ? services.settings().delayLevelsMillis() : waits)
                 .stream().map(wait -> Math.clamp(wait, 0, Poll.MOST_INVISIBLE_MILLIS)).toList();
     }

@@ -46,6 +46,7 @@ final class GroupAdministration {
         var group =
                 new GroupId(request.caller().tenant(), Names.checkGroup(config.text("groupName")));
         GroupSettings settings = GroupSettings.of(config);
+        var _ = settings.retryMillis(); // fails now rather than for each consumer that starts
         if (config.integer("retryQueueNums", 1) != 1
                 || !config.object("attributes").values().isEmpty()) {
             throw new RefusedException(

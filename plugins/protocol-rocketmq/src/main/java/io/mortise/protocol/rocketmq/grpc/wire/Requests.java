@@ -44,7 +44,7 @@ public final class Requests {
         }
     }
 
-    /** Also a notice of termination, which has no type. A producer's group has an empty name. */
+    /** A producer's group has an empty name. */
     public record Heartbeat(Resource group, ClientType type) {
         public static Heartbeat read(byte[] bytes) {
             Fields fields = Fields.of(bytes);

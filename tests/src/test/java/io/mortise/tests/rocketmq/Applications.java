@@ -218,6 +218,9 @@ public final class Applications implements AutoCloseable {
                             waiting.completeExceptionally(failure);
                         }
                     });
+            // Once a later pull is answered, that one waits.
+            assertThat(consumer.pull(queue, "*", end, 32).getPullStatus())
+                    .isEqualTo(PullStatus.NO_NEW_MSG);
             producer.send(tagged("other"), queue);
             producer.send(tagged("wanted"), queue);
             assertThat(waiting.get().getMsgFoundList())

@@ -39,13 +39,16 @@ class MutatedFramesTest {
                 + " commitOrRollback=8 commitLogOffset=4611686018427387905"
                 + " recallHandle=djEgdCBtIDEgLSAx namespace=n value=v clientId=c msgId=0"
                 + " readQueueNums=1 writeQueueNums=1 perm=6 i=TAGS\1a\2KEYS\1k\2"
-                + " properties=TRAN_MSG\1true\2PGROUP\1p\2";
+                + " properties=TRAN_MSG\1true\2PGROUP\1p\2 invisibleTime=100 pollTime=0 initMode=0"
+                + " expType=TAG exp=a";
     private static final String BODY =
-            "{'clientID':'c','clientId':'c','consumerGroup':'g','groupName':'h','mqSet':[{'topic':'t','queueId':0}],'subscriptionData':{'subString':'a"
+            "{'topic':'t','mode':'POP','acks':[{'c':'g','t':'t','b':'Aw==','q':0,'so':0,'pt':1,'it':100}],"
+                + "'clientID':'c','clientId':'c','consumerGroup':'g','groupName':'h','mqSet':[{'topic':'t','queueId':0}],'subscriptionData':{'subString':'a"
                 + " > 1','expressionType':'SQL92'},'producerDataSet':[{'groupName':'p'}],'consumerDataSet':[{'groupName':'g','subscriptionDataSet':[{'topic':'t','subString':'a||b'}]}]}";
     private static final int[] CODES = {
         10, 11, 12, 14, 15, 17, 21, 29, 30, 32, 33, 34, 35, 36, 37, 38, 41, 42, 46, 100, 101, 105,
-        200, 202, 203, 207, 208, 222, 300, 310, 314, 320, 325, 328, 345, 352, 361, 370
+        200, 202, 203, 207, 208, 222, 300, 310, 314, 320, 325, 328, 345, 352, 361, 370, 400, 401,
+                200_050, 200_051, 200_053, 200_151
     };
     private static final List<String> VALUES =
             List.of(
@@ -94,6 +97,7 @@ class MutatedFramesTest {
     private static byte[] mutated(Random random) {
         RemotingCommand request =
                 WireClient.request(CODES[random.nextInt(CODES.length)], FIELDS, BODY);
+        request.addExtField("extraInfo", "0 1 100 0");
         request.setOpaque(-1);
         request.setSerializeTypeCurrentRPC(
                 random.nextBoolean() ? SerializeType.JSON : SerializeType.ROCKETMQ);

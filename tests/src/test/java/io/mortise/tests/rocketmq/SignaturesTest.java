@@ -153,7 +153,7 @@ class SignaturesTest {
             for (int code :
                     new int[] {
                         10, 11, 12, 14, 15, 17, 26, 28, 29, 30, 31, 32, 33, 36, 37, 202, 204, 215,
-                        222, 300, 328, 351, 370
+                        222, 300, 328, 351, 370, 200_050, 200_051, 200_053
                     }) {
                 assertThat(wire.call(signed("bob", code, fields, "x")).getCode())
                         .as("code " + code)

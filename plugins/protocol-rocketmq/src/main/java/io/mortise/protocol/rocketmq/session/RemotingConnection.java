@@ -23,6 +23,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.NetUtil;
 
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,10 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
     /** Of these, reads from the disk. */
     private static final int MAX_READS = 32;
 
+    /** Room for an answer to a pull of each of several queues before reading pauses. */
+    private static final WriteBufferWaterMark WRITE_BUFFER =
+            new WriteBufferWaterMark(128 << 10, 512 << 10);
+
     private static final int SWEEP_SECONDS = 10;
 
     /** As in RocketMQ, two minutes; clients send a heartbeat every 30 seconds. */
@@ -94,6 +99,7 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
             Connection connection, Services services, Clients clients, Handler handler) {
         this.connection = connection;
         this.channel = connection.channel();
+        channel.config().setWriteBufferWaterMark(WRITE_BUFFER);
         this.services = services;
         this.clients = clients;
         this.handler = handler;

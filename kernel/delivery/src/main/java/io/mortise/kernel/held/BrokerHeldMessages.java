@@ -47,7 +47,6 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerHeldMessages.class);
     private static final long MOST_BYTES_AT_ONCE = 32 << 20;
     private static final long MOST_UNWRITTEN_BYTES = 64 << 20;
-    private static final int BYTES_AROUND_A_MESSAGE = 96;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final DeliveryServices services;
@@ -122,7 +121,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
             int partition,
             List<HeldMessage> messages,
             @Nullable Once once) {
-        long bytes = messages.stream().mapToLong(BrokerHeldMessages::bytes).sum();
+        long bytes = messages.stream().mapToLong(HeldRecords::bytes).sum();
         Refusal refusal = refusal(topic, partition, messages, bytes);
         if (refusal != null) {
             return CompletableFuture.failedFuture(refusal.asException());
@@ -147,14 +146,6 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
                     "at most " + MOST_MESSAGES + " messages wait until they are due or committed");
         }
         return holding.hold(messages, once);
-    }
-
-    private static long bytes(HeldMessage message) {
-        long bytes = (long) HeldRecords.length(message.key()) + HeldRecords.length(message.value());
-        for (HeldMessage.Property header : message.headers()) {
-            bytes += 8 + header.name().length() + HeldRecords.length(header.value());
-        }
-        return bytes + BYTES_AROUND_A_MESSAGE;
     }
 
     private @Nullable Refusal refusal(

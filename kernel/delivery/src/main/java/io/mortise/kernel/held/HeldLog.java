@@ -40,6 +40,10 @@ final class HeldLog {
     private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
 
     private @Nullable Batch open;
+
+    /** The buffer of the last batch, empty, for the next one. */
+    private @Nullable ByteBuf spare;
+
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private @Nullable Refusal failure;
     private long nextOffset;
@@ -72,7 +76,8 @@ final class HeldLog {
      */
     void add(long nowMillis, String key, @Nullable ByteBuf value) {
         if (open == null) {
-            open = new Batch(Unpooled.buffer(1024), new CompletableFuture<>());
+            open = new Batch(spare == null ? Unpooled.buffer() : spare, new CompletableFuture<>());
+            spare = null;
             last = open.durable;
             builder.begin(open.bytes);
             lane.execute(this::flush);
@@ -124,6 +129,9 @@ final class HeldLog {
                 return;
             }
             waiting.remove();
+            if (batch.bytes.capacity() <= 2 * FULL_BYTES) {
+                spare = batch.bytes.clear();
+            }
             if (refusal != null) {
                 completed(batch.durable, refusal);
             }

@@ -28,6 +28,7 @@ final class HeldRecords {
     static final char SOURCE = 's';
 
     private static final byte VERSION = 1;
+    private static final int BYTES_AROUND_A_MESSAGE = 96;
 
     private HeldRecords() {}
 
@@ -56,9 +57,18 @@ final class HeldRecords {
         return APPEND + partition.topic().toString() + '/' + partition.index();
     }
 
+    /** About as many as its record has. */
+    static long bytes(HeldMessage message) {
+        long bytes = (long) length(message.key()) + length(message.value());
+        for (Property header : message.headers()) {
+            bytes += 2 * Integer.BYTES + header.name().length() + length(header.value());
+        }
+        return bytes + BYTES_AROUND_A_MESSAGE;
+    }
+
     static ByteBuf encode(Stored stored) {
         HeldMessage message = stored.message();
-        ByteBuf out = begin(128 + length(message.value()));
+        ByteBuf out = begin(Math.toIntExact(bytes(message)));
         write(out, stored.owner().getBytes(UTF_8));
         write(out, stored.partition());
         out.writeLong(stored.heldMillis()).writeLong(message.dueMillis());

@@ -24,7 +24,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * Appends what is due to one partition, a batch at a time, as an idempotent producer. The producer
@@ -116,12 +115,19 @@ final class Outlet {
             done(0);
             return;
         }
-        ByteBuf bytes = Unpooled.buffer();
+        ByteBuf bytes =
+                Unpooled.buffer(
+                        BatchFormat.HEADER_BYTES
+                                + batch.stream().mapToInt(entry -> entry.bytes).sum());
         ByteBuf headers = Unpooled.buffer();
         var builder = new BatchBuilder();
         builder.begin(bytes, batch.getFirst().brokerBuilt ? BatchFormat.BROKER_BUILT : 0);
         long now = holding.nowMillis();
-        for (Stored stored : ids().stream().map(found::get).filter(Objects::nonNull).toList()) {
+        for (Entry entry : batch) {
+            Stored stored = found.get(entry.id);
+            if (stored == null) {
+                continue;
+            }
             HeldMessage message = stored.message();
             headers.clear();
             message.headers().forEach(it -> HeaderEncoder.write(headers, it.name(), it.value()));

@@ -65,6 +65,7 @@ class SpringTest {
 
     @AfterEach
     void stop() {
+        template.stop(); // its listener for replies would go on reconnecting during later tests
         connections.destroy();
         broker.close();
     }

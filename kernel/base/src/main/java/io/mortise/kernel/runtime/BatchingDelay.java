@@ -25,9 +25,13 @@ public final class BatchingDelay implements Runnable {
      * It is looked at what comes in so many moments, every other one with rests. What streams in
      * comes in waves, so one look at each would be wrong too often.
      */
-    private static final int MOMENTS = 16;
+    private static final int MOMENTS = 8;
 
-    private static final long MOMENT_NANOS = 10_000_000;
+    /**
+     * Far longer than the 10 ms after which a commit's messages are released. Work that follows
+     * messages into the next moment makes the slower moments look as busy as the faster ones.
+     */
+    private static final long MOMENT_NANOS = 40_000_000;
 
     /** What was found holds for so long; twice as long each time that rests are in vain. */
     private static final long HOLDS_NANOS = 2_000_000_000;

@@ -5,9 +5,15 @@ package io.mortise.kernel.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.util.Collections.nCopies;
+
 import io.mortise.spi.testing.FakeClock;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayDeque;
 
 class BatchingDelayTest {
     private static final long TURN_NANOS = 300_000;
@@ -48,6 +54,24 @@ class BatchingDelayTest {
         assertThat(rests(nanos -> nanos > TURN_NANOS ? 64 : 30))
                 .as("half of them come too late for the next turn")
                 .isBetween(0.001, 0.02);
+    }
+
+    /** As when transactions commit: the broker writes more for each message a little later. */
+    @ParameterizedTest
+    @ValueSource(longs = {5, 10, 15})
+    void thereAreHardlyAnyWhereWaitingSendersCauseLaterWork(long laterMillis) {
+        var due = new ArrayDeque<Long>();
+        Senders senders =
+                nanos -> {
+                    int count = nanos > TURN_NANOS ? 16 : 8;
+                    due.addAll(nCopies(2 * count, clock.nanoTime() + laterMillis * 1_000_000));
+                    while (due.element() <= clock.nanoTime()) {
+                        due.remove();
+                        count++;
+                    }
+                    return count;
+                };
+        assertThat(rests(senders)).isBetween(0.001, 0.02);
     }
 
     @Test

@@ -38,8 +38,14 @@ public final class BatchingDelay implements Runnable {
 
     private static final int MOST_DOUBLINGS = 3;
 
-    /** Rests hold nobody up if as large a part of the messages comes with them. */
-    private static final double SAME = 0.8;
+    /**
+     * Rests begin if as large a part of the messages comes with them. Sixteen senders that wait for
+     * answers keep about 0.7, a stream all, and one look in five is off by more than 0.15.
+     */
+    private static final double SAME_TO_BEGIN = 0.9;
+
+    /** They go on with less, so that a stream seldom loses them by chance. */
+    private static final double SAME_TO_GO_ON = 0.8;
 
     /** They are worth something if as small a part of the turns is left. */
     private static final double FEWER = 0.7;
@@ -146,9 +152,10 @@ public final class BatchingDelay implements Runnable {
         seen.nanos += elapsedNanos;
         moment++;
         if (moment == MOMENTS) {
+            double same = worth ? SAME_TO_GO_ON : SAME_TO_BEGIN;
             worth =
                     isDense()
-                            && with.messagesPerNano() >= SAME * without.messagesPerNano()
+                            && with.messagesPerNano() >= same * without.messagesPerNano()
                             && with.turnsPerNano() <= FEWER * without.turnsPerNano();
             vain = worth ? 0 : Math.min(vain + 1, MOST_DOUBLINGS);
         }

@@ -75,6 +75,14 @@ class BatchingDelayTest {
     }
 
     @Test
+    void aSlightlyLowerRateNeitherBeginsNorEndsThem() {
+        Senders slowed = nanos -> (int) (nanos / (nanos > TURN_NANOS ? 23_500 : 20_000));
+        assertThat(rests(slowed)).isBetween(0.001, 0.02);
+        rests(nanos -> (int) (nanos / 20_000));
+        assertThat(rests(slowed)).isGreaterThan(0.85);
+    }
+
+    @Test
     void thereAreNoneForSingleMessagesNorForFullTurns() {
         assertThat(rests(nanos -> 1)).isZero();
         assertThat(rests(nanos -> MOST_TIMES * 256)).isZero();

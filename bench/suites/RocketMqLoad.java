@@ -30,7 +30,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The load of rocketmq.sh, by RocketMQ's remoting client. Run from its source on the peer's jars,
  * which have a Netty and a RocksDB of their own and so stay off the class path of bench. Prints a
- * line for each measurement, which begins with its kind.
+ * line for each measurement, which begins with its kind. Two of them take turns: each measurement
+ * waits for a line of input, or its end, and {@code your-turn} is printed between two.
  *
  * <p>Arguments: the broker's address and process, seconds of warm-up, seconds of a run, runs.
  */
@@ -78,14 +79,17 @@ final class RocketMqLoad {
         producer.setTransactionListener(new Committing());
         producer.setSendMsgTimeout(30_000);
         producer.start();
+        IO.readln();
         long sent = sends("sends", () -> producer.send(new Message("sends", BODY)));
         long warm = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUpSeconds);
         for (int pass = 0; System.nanoTime() < warm; pass++) {
             consume("warm-up", "sends", "warm-up-" + pass, sent);
         }
         for (int run = 0; run < runs; run++) {
+            giveWay();
             consume("push", "sends", "push-" + run, sent);
         }
+        giveWay();
         long committed =
                 sends(
                         "transactions",
@@ -93,8 +97,14 @@ final class RocketMqLoad {
                                 producer.sendMessageInTransaction(
                                         new Message("transactions", BODY), null));
         consume("check", "transactions", "committed", committed);
+        giveWay();
         retries("retries-pull", false);
         retries("retries-pop", true);
+    }
+
+    private static void giveWay() {
+        System.out.println("your-turn");
+        IO.readln();
     }
 
     /** Returns how many messages were sent in all. */
@@ -117,6 +127,7 @@ final class RocketMqLoad {
             String rates = rates(nanos.size(), begun, cpu);
             System.out.println((run == 0 ? "warm-up" : kind) + rates + percentiles(nanos));
             total += nanos.size();
+            giveWay();
         }
         return total;
     }

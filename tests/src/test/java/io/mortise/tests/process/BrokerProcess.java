@@ -298,6 +298,11 @@ public final class BrokerProcess implements AutoCloseable {
         return amqpPort;
     }
 
+    /** Returns the port of RocketMQ's remoting listener. */
+    public int rocketMqPort() {
+        return rocketMqPort;
+    }
+
     /** A client of RabbitMQ's; does not come back by itself. */
     Connection amqp() throws IOException, TimeoutException {
         ConnectionFactory factory = new ConnectionFactory();

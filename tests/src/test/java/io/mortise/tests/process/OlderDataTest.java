@@ -4,6 +4,8 @@ package io.mortise.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
@@ -13,16 +15,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -31,16 +28,43 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * What an older release kept is served by this one: the data directory of each release, as {@link
- * KeptData} filled it and SIGKILL left it, lies in {@code src/test/data}. The newest state is among
- * them, made by the test itself. {@code .ci/fixture} adds a release's.
+ * KeptData}, {@link KeptQueues} and the {@link KeptFeature}s filled it and SIGKILL left it, lies in
+ * {@code src/test/data}. The newest state is among them, made by the test itself. {@code
+ * .ci/fixture} adds a release's.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
 class OlderDataTest {
     private static final Path KEPT = Path.of("src", "test", "data");
     private static final Set<String> MADE_ANEW = Set.of("cache", "bundle-cache");
+
+    /** The prefix of RocksDB's diagnostic logs, which hold no data but name local paths. */
+    private static final String ROCKSDB_DIAGNOSTICS = "logs/rocksdb/db/LOG";
+
     private static final String NEWEST = "this build";
     private static final String WITHOUT_QUEUES = "0.1.0.zip";
-    private static final Pattern SHARD = Pattern.compile("\"shard\": ?(\\d+)");
+    private static final Set<String> BEFORE_0_4 = Set.of("0.1.0.zip", "0.2.0.zip", "0.3.0.zip");
+
+    /**
+     * The settings for fixtures from 0.4.0 on. The session index is kept on disk, Kafka's offsets
+     * and transactional ids last a hundred years, and clients need not wait for the broker's
+     * timers.
+     */
+    private static final String CONFIG =
+            """
+            state:
+              index: rocksdb
+            plugins:
+              protocol-kafka:
+                offsets.retention.minutes: 52560000
+                transactional.id.expiration.ms: 3153600000000
+                transaction.state.log.num.partitions: 2
+                group.share.heartbeat.interval.ms: 50
+                group.share.min.heartbeat.interval.ms: 50
+              protocol-rocketmq:
+                transactionTimeOut: 100
+                transactionCheckInterval: 100
+                transactionCheckMax: 10000
+            """;
 
     @TempDir private Path directory;
     private BrokerProcess broker;
@@ -65,16 +89,21 @@ class OlderDataTest {
     @MethodSource("releases")
     void whatAReleaseKeptIsServed(String release) throws Exception {
         Path zip = release.equals(NEWEST) ? fill() : KEPT.resolve(release);
-        broker = new BrokerProcess(directory.resolve("later"));
+        boolean hasFeatures = !BEFORE_0_4.contains(release);
+        broker = new BrokerProcess(directory.resolve("later"), hasFeatures ? CONFIG : "");
         unzip(zip, broker.data());
         broker.start();
         assertThat(shards("__mortise_sessions")).isEqualTo(IntStream.range(0, 16).boxed().toList());
         KeptData data = new KeptData(broker);
         KeptQueues queues = new KeptQueues(broker);
         boolean hasQueues = !release.equals(WITHOUT_QUEUES);
+        List<KeptFeature> features = hasFeatures ? features(broker) : List.of();
         data.check();
         if (hasQueues) {
             queues.check();
+        }
+        for (KeptFeature feature : features) {
+            feature.check();
         }
 
         broker.stop();
@@ -83,34 +112,52 @@ class OlderDataTest {
         if (hasQueues) {
             queues.checkAgain();
         }
+        for (KeptFeature feature : features) {
+            feature.checkAgain();
+        }
         assertThat(broker.command("storage", "check")).doesNotContainIgnoringCase("damaged");
     }
 
-    /** Of a topic's partitions. */
-    private List<Integer> shards(String topic) throws IOException, InterruptedException {
-        String token = Files.readString(broker.data().resolve("admin.token")).strip();
-        String about = "http://127.0.0.1:" + broker.adminPort() + "/api/v1/topics/" + topic;
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(about))
-                        .header("Authorization", "Bearer " + token)
-                        .build();
-        try (HttpClient http = HttpClient.newHttpClient()) {
-            String answer = http.send(request, BodyHandlers.ofString()).body();
-            return SHARD.matcher(answer).results().map(it -> Integer.valueOf(it.group(1))).toList();
-        }
+    /**
+     * Returns the features that are new in 0.4.0. The first and the last must keep their places.
+     */
+    private static List<KeptFeature> features(BrokerProcess broker) {
+        return List.of(
+                new KeptSecurity(broker),
+                new KeptTransactions(broker),
+                new KeptShareGroup(broker),
+                new KeptSessions(broker),
+                new KeptConnectors(broker),
+                new KeptRocketMq(broker),
+                new KeptDelays(broker));
+    }
+
+    /** Returns the shard of each partition of a topic. */
+    private List<Integer> shards(String topic) {
+        return new AdminClient(broker)
+                .call("GET", "/topics/" + topic).findValues("shard").stream()
+                        .map(JsonNode::asInt)
+                        .toList();
     }
 
     /** Fills a new broker; {@code -Dmortise.fixture=FILE} keeps what it left. */
     private Path fill() throws Exception {
         Path zip = directory.resolve("data.zip");
-        try (BrokerProcess first = new BrokerProcess(directory.resolve("first"))) {
+        try (BrokerProcess first = new BrokerProcess(directory.resolve("first"), CONFIG)) {
             first.start();
             KeptData data = new KeptData(first);
             data.fill();
             new KeptQueues(first).fill();
+            List<KeptFeature> features = features(first);
+            for (KeptFeature feature : features) {
+                feature.fill();
+            }
             first.stop();
             first.start();
             data.fillMore();
+            for (KeptFeature feature : features) {
+                feature.fillMore();
+            }
             first.kill();
             zip(first.data(), zip);
         }
@@ -126,7 +173,8 @@ class OlderDataTest {
                 Stream<Path> files = Files.walk(from)) {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                 Path name = from.relativize(file);
-                if (!MADE_ANEW.contains(name.getName(0).toString())) {
+                if (!MADE_ANEW.contains(name.getName(0).toString())
+                        && !name.toString().startsWith(ROCKSDB_DIAGNOSTICS)) {
                     out.putNextEntry(new ZipEntry(name.toString()));
                     Files.copy(file, out);
                     out.closeEntry();

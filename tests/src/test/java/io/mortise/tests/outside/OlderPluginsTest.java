@@ -74,13 +74,13 @@ class OlderPluginsTest {
                 }
             }
             StoredTopic.check(broker, "my-storage");
-            carriesToAFile(broker);
+            carriesToAFile(broker, release);
             speaksLines(broker);
             letsInByKey(broker);
         }
     }
 
-    private void carriesToAFile(EmbeddedBroker broker) {
+    private void carriesToAFile(EmbeddedBroker broker, Path release) {
         Path file = folder.resolve("kept.txt");
         String connector =
                 """
@@ -97,7 +97,9 @@ class OlderPluginsTest {
                         connector.getBytes(UTF_8));
         assertThat(broker.administration().handle(request).toCompletableFuture().join().status())
                 .isEqualTo(200);
-        Await.until("the last record in the file", () -> text(file).contains("kept\t0\t99\t"));
+        // The sink of 0.3.0 writes topic, partition and offset too; later ones only the value.
+        String last = release.endsWith("0.3.0") ? "kept\t0\t99\t" : "\nrecord 99\n";
+        Await.until("the last record in the file", () -> text(file).contains(last));
     }
 
     private static String text(Path file) {

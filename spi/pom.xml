@@ -19,8 +19,8 @@
 
     <properties>
         <!-- What the SPI is compared with; renewed by .ci/baseline. -->
-        <spi.baseline>0.3.0</spi.baseline>
-        <spi.baseline.stable>0.4.0-stable</spi.baseline.stable>
+        <spi.baseline>0.4.0</spi.baseline>
+        <spi.baseline.stable>0.4.0</spi.baseline.stable>
         <spi.unstable>io.mortise.spi.(admin|broker|connector|protocol|queue|trace)</spi.unstable>
     </properties>
 

@@ -101,6 +101,8 @@ Bundle-Description: ${project.name}
 # What the classes of the bundle are told of their version.
 Implementation-Version: ${project.version}
 -includeresource: ${if;${isdir;${.}/target/lib};lib/=target/lib/\\;lib:=true}
+# In this source tree: the notices that BSD and MIT libraries require, because a bundle is also published alone.
+-includeresource.licenses: ${if;${isdir;${.}/../../distribution/src/main/licenses};META-INF/licenses=../../distribution/src/main/licenses}
 -fixupmessages: "Unused Import-Package*";is:=ignore
 # Nested jars carry @Export package-infos that would leak out of this bundle.
 -removeheaders: Export-Package, Private-Package
@@ -133,8 +135,8 @@ Import-Package: io.mortise.spi.(admin|broker|connector|protocol|queue|trace);ver
                     <execution>
                         <id>licences</id>
                         <configuration>
-                            <!-- Mortise's own libraries lie inside a bundle like any other. -->
-                            <excludedGroups>none</excludedGroups>
+                            <!-- Lists what is inside the bundle: Mortise's own libraries too, but not those that the broker provides. -->
+                            <excludedGroups>(org\.slf4j|io\.netty)</excludedGroups>
                         </configuration>
                     </execution>
                 </executions>

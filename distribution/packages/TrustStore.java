@@ -6,17 +6,19 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 
-/** Writes a run time's cacerts: {@code java TrustStore.java FOLDER_OF_CERTIFICATES FILE}. */
+/** Writes a run time's cacerts: {@code java TrustStore.java CERTIFICATE_FILE_OR_FOLDER STORE}. */
 final class TrustStore {
     public static void main(String[] arguments) throws Exception {
         var store = KeyStore.getInstance("JKS");
         store.load(null, null);
         var certificates = CertificateFactory.getInstance("X.509");
-        try (var files = Files.list(Path.of(arguments[0]))) {
-            for (Path file : files.sorted().toList()) {
+        try (var files = Files.walk(Path.of(arguments[0]))) {
+            for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                 try (var in = Files.newInputStream(file)) {
-                    store.setCertificateEntry(
-                            file.getFileName().toString(), certificates.generateCertificate(in));
+                    for (var certificate : certificates.generateCertificates(in)) {
+                        store.setCertificateEntry(
+                                file.getFileName() + "-" + store.size(), certificate);
+                    }
                 }
             }
         }

@@ -20,9 +20,26 @@ copy_distribution() { # TO
     chmod -R u=rwX,go=rX "$1"
 }
 
+can_link() {
+    [ -d "$jdk/jmods" ] || [[ $("$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 --help) == *"run-time image enabled"* ]]
+}
+
+# For a JDK without jmods, such as conda-forge's: all of its modules, but not its development tools.
+copy_runtime() {
+    echo "The JDK in $jdk cannot link a smaller run time, so the packages get a copy of it. Build releases with Temurin." >&2
+    mkdir -p "$work/runtime/bin"
+    cp -RL "$jdk"/{conf,legal,lib,release} "$work/runtime/"
+    cp "$jdk"/bin/{java,jcmd,keytool} "$work/runtime/bin/"
+    rm -f "$work"/runtime/lib/{src.zip,ct.sym,security/system-cacerts}
+}
+
 link_runtime() {
-    quietly "$jdk/bin/jlink" -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 --add-modules "$modules" \
-        --no-header-files --no-man-pages --generate-cds-archive --output "$work/runtime"
+    if can_link; then
+        quietly "$jdk/bin/jlink" -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 --add-modules "$modules" \
+            --no-header-files --no-man-pages --generate-cds-archive --output "$work/runtime"
+    else
+        copy_runtime
+    fi
     rm -f "$work"/runtime/lib/server/classes_nocoops*.jsa # for heaps from 32 GB on
     cp -RL "$work/runtime" "$home/runtime"                # Jib knows no links
     chmod -R u=rwX,go=rX "$home/runtime"
@@ -34,6 +51,13 @@ link_runtime() {
     fi
 }
 
+# Keeps the native libraries for Linux on x86_64 and aarch64. On any other processor, every library is kept.
+strip_natives() { # FOLDER
+    case "$(uname -m)" in
+        x86_64 | aarch64) quietly "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$here/StripNatives.java" "$1" ;;
+    esac
+}
+
 set_times() { # FOLDER
     find "$1" -exec touch --no-dereference --date="$timestamp" {} +
 }
@@ -42,6 +66,7 @@ set_times() { # FOLDER
 stage_home() {
     [ ! -d "$home" ] || return 0
     copy_distribution "$home"
+    strip_natives "$home"
     link_runtime
     set_times "$home"
     local environment=(PATH="$PATH" TMPDIR="${TMPDIR:-/tmp}")

@@ -15,7 +15,7 @@ warn_of_missing_elements() {
 build_maven() {
     local repository=$work/repository file
     warn_of_missing_elements
-    [ ${#maven_arguments[@]} -gt 0 ] || maven_arguments=(-pl '!distribution,!simulation,!tests,!bench')
+    [ ${#maven_arguments[@]} -gt 0 ] || maven_arguments=(-pl '!distribution,!simulation,!tests,!tests/runner,!bench')
     quietly mvn -B -f "$root/pom.xml" -Pmortise-release -DskipTests -Dformat.skip=true -Dmaven.install.skip=true \
         "-DaltDeploymentRepository=bundle::file:$repository" "${maven_arguments[@]}" deploy
     # Central keeps its own lists of versions. A snapshot's files cannot be found without theirs.

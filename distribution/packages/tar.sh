@@ -21,6 +21,14 @@ build_tar() {
     archive "$home" "mortise-$version-linux-$(uname -m).tar.gz"
 }
 
+build_core() {
+    local folder=$work/core/mortise-$version
+    copy_distribution "$folder"
+    rm -r "$folder/connectors"
+    strip_natives "$folder"
+    archive "$folder" "mortise-$version-core-linux.tar.gz"
+}
+
 build_portable() {
     copy_distribution "$work/portable/mortise-$version"
     archive "$work/portable/mortise-$version" "mortise-$version.tar.gz"

@@ -63,6 +63,10 @@
             <outputDirectory>conf</outputDirectory>
         </fileSet>
         <fileSet>
+            <directory>src/main/licenses</directory>
+            <outputDirectory>licenses</outputDirectory>
+        </fileSet>
+        <fileSet>
             <directory>src/main/monitoring</directory>
             <outputDirectory>monitoring</outputDirectory>
         </fileSet>

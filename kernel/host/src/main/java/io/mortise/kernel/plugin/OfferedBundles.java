@@ -49,6 +49,14 @@ public final class OfferedBundles {
         if (found != null) {
             return found;
         }
+        if (all.isEmpty()) {
+            throw new RefusedException(
+                    Reason.UNKNOWN_RESOURCE,
+                    ("no plugin '%s' came with this broker, which was installed without the"
+                         + " optional connectors; install the plugin's jar file from the folder"
+                         + " connectors/ of the full archive")
+                            .formatted(id));
+        }
         String nearest = NearestName.of(id, all.keySet());
         throw new RefusedException(
                 Reason.UNKNOWN_RESOURCE,

@@ -47,7 +47,7 @@ public final class SystemExports {
     /**
      * The last 0.x versions of SPI packages that are stable since. They are offered beside the
      * present ones, because plugins that were compiled against them import them by these numbers;
-     * {@code StableSpiTest} proves that nothing of them is gone.
+     * {@code OlderPluginsTest} runs such plugins.
      */
     private static final Map<String, Version> BEFORE_STABLE =
             Map.of(

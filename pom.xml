@@ -60,6 +60,7 @@
         <module>distribution</module>
         <module>simulation</module>
         <module>tests</module>
+        <module>tests/runner</module>
         <module>bench</module>
     </modules>
 
@@ -113,6 +114,7 @@
         <hadoop.version>3.5.0</hadoop.version>
         <osgi.annotation.version>8.1.0</osgi.annotation.version>
         <errorprone.version>2.50.0</errorprone.version>
+        <nullaway.version>0.14.4</nullaway.version>
         <google-java-format.version>1.37.0</google-java-format.version>
 
         <!-- Tests and benchmarks. -->
@@ -137,6 +139,7 @@
 
         <!-- Maven plugins. -->
         <bnd.version>7.3.0</bnd.version>
+        <bom-builder.version>1.3.2</bom-builder.version>
         <build-helper.version>3.6.1</build-helper.version>
         <exec-maven.version>3.6.2</exec-maven.version>
         <cyclonedx.version>2.9.1</cyclonedx.version>
@@ -157,13 +160,19 @@
         <maven-toolchains.version>3.3.0</maven-toolchains.version>
         <license.version>2.7.0</license.version>
 
-        <!-- `-Derrorprone=off` for quick local loops. -->
         <format.skip>false</format.skip>
         <mortise.deep>false</mortise.deep>
         <!-- Flags that the launcher gives too: natives of Netty and codecs, Unsafe of Netty and Felix. -->
         <mortise.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</mortise.jvm.flags>
         <mortise.test.heap>512m</mortise.test.heap>
-        <mortise.test.logging/>
+        <!-- Additional options of the test JVM: for this source tree, and for one module. -->
+        <mortise.test.treeOptions/>
+        <mortise.test.moduleOptions/>
+        <!-- For tests/runner. Most tests end before the optimizing compiler (level 4) has paid for itself. -->
+        <mortise.test.compilerLevel>1</mortise.test.compilerLevel>
+        <!-- The options of a test JVM, for Surefire and for tests/runner. -->
+        <mortise.test.jvm>-Xmx${mortise.test.heap} -XX:+UseSerialGC ${mortise.jvm.flags} -Dio.netty.leakDetection.level=paranoid ${mortise.test.treeOptions} ${mortise.test.moduleOptions}</mortise.test.jvm>
+        <mortise.test.excludedTags/>
         <argLine/>
     </properties>
 
@@ -190,6 +199,7 @@
                 <type>pom</type>
                 <scope>import</scope>
             </dependency>
+            <!-- Modules that others depend on, in this tree or as plugins outside it. A new plugin needs no entry. -->
             <dependency>
                 <groupId>io.mortise</groupId>
                 <artifactId>mortise-spi</artifactId>
@@ -1119,6 +1129,8 @@
                     <version>${maven-jar.version}</version>
                     <configuration>
                         <skipIfEmpty>false</skipIfEmpty>
+                        <!-- With maven.test.skip, test jars are empty rather than missing, so that the dependencies on them resolve. -->
+                        <skip>false</skip>
                         <archive>
                             <manifest>
                                 <!-- What the version option and the cluster's status say. -->
@@ -1138,12 +1150,11 @@
                     <artifactId>maven-compiler-plugin</artifactId>
                     <version>${maven-compiler.version}</version>
                     <configuration>
-                        <fork>true</fork>
                         <parameters>true</parameters>
                         <showWarnings>true</showWarnings>
                         <showDeprecation>true</showDeprecation>
                         <compilerArgs>
-                            <!-- The compiler runs for seconds: C1 and one GC thread cost the least. -->
+                            <!-- A forked compiler runs for seconds: C1 and one GC thread cost the least. -->
                             <arg>-J-XX:TieredStopAtLevel=1</arg>
                             <arg>-J-XX:+UseSerialGC</arg>
                             <arg>-J-Xmx768m</arg>
@@ -1159,7 +1170,8 @@
                     <artifactId>maven-surefire-plugin</artifactId>
                     <version>${maven-surefire.version}</version>
                     <configuration>
-                        <argLine>@{argLine} ${mortise.test.logging} -Xmx${mortise.test.heap} -XX:+UseSerialGC ${mortise.jvm.flags} -Dio.netty.leakDetection.level=paranoid</argLine>
+                        <argLine>@{argLine} ${mortise.test.jvm}</argLine>
+                        <excludedGroups>${mortise.test.excludedTags}</excludedGroups>
                         <forkCount>1</forkCount>
                         <reuseForks>true</reuseForks>
                         <trimStackTrace>false</trimStackTrace>
@@ -1180,30 +1192,14 @@
         </pluginManagement>
         <plugins>
             <plugin>
-                <!-- Compiles and tests on a JDK of 25 or later, whichever JVM Maven itself runs on. -->
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-toolchains-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>jdk-25</id>
-                        <goals>
-                            <goal>select-jdk-toolchain</goal>
-                        </goals>
-                        <configuration>
-                            <version>[25,)</version>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
                 <!-- The formatter is Java 21 and Maven may run on 17: so it is fetched here and run by .ci/format. -->
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
-                <inherited>false</inherited>
                 <executions>
                     <execution>
                         <id>formatter</id>
-                        <phase>pre-integration-test</phase>
+                        <inherited>false</inherited>
+                        <phase>verify</phase>
                         <goals>
                             <goal>copy</goal>
                         </goals>
@@ -1222,29 +1218,6 @@
                     </execution>
                 </executions>
             </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-antrun-plugin</artifactId>
-                <inherited>false</inherited>
-                <executions>
-                    <execution>
-                        <id>check-format</id>
-                        <phase>verify</phase>
-                        <goals>
-                            <goal>run</goal>
-                        </goals>
-                        <configuration>
-                            <skip>${format.skip}</skip>
-                            <target>
-                                <exec executable="bash" failonerror="true">
-                                    <arg value="${project.basedir}/.ci/format"/>
-                                    <arg value="--check"/>
-                                </exec>
-                            </target>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
         </plugins>
     </build>
 
@@ -1257,8 +1230,74 @@
                 </file>
             </activation>
             <properties>
-                <mortise.test.logging>-Djava.util.logging.config.file=${mortise.root}/.ci/test-logging.properties</mortise.test.logging>
+                <!-- A leak report says where the buffer was allocated, but not where it was accessed: recording accesses is slow, and the records
+                     keep the classes of uninstalled plugins alive. Raise targetRecords to 4 to see them. -->
+                <mortise.test.treeOptions>-Djava.util.logging.config.file=${mortise.root}/.ci/test-logging.properties -Dio.netty.leakDetection.targetRecords=0</mortise.test.treeOptions>
+                <mortise.test.excludedTags>deep</mortise.test.excludedTags>
             </properties>
+        </profile>
+        <profile>
+            <id>deep</id>
+            <activation>
+                <property>
+                    <name>mortise.deep</name>
+                    <value>true</value>
+                </property>
+            </activation>
+            <properties>
+                <mortise.test.excludedTags/>
+            </properties>
+        </profile>
+        <profile>
+            <!-- If Maven itself runs on an older JVM, it compiles and tests with a JDK 25 or later that it finds on the machine. -->
+            <id>toolchain</id>
+            <activation>
+                <jdk>(,25)</jdk>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-toolchains-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>jdk-25</id>
+                                <goals>
+                                    <goal>select-jdk-toolchain</goal>
+                                </goals>
+                                <configuration>
+                                    <version>[25,)</version>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- Writes the class path with which tests/runner checks and tests each module. -->
+            <id>test-run</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-dependency-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>test-class-path</id>
+                                <phase>process-test-resources</phase>
+                                <goals>
+                                    <goal>build-classpath</goal>
+                                </goals>
+                                <configuration>
+                                    <outputFile>${project.build.directory}/test-class-path</outputFile>
+                                    <regenerateFile>true</regenerateFile>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
         </profile>
         <profile>
             <!-- What ./mortise package adds for Maven Central. -->
@@ -1327,6 +1366,7 @@
             </build>
         </profile>
         <profile>
+            <!-- For plain Maven and for plugins outside this tree. ./mortise turns it off, and ./mortise test runs Error Prone as a separate pass. -->
             <id>errorprone</id>
             <activation>
                 <property>
@@ -1341,6 +1381,7 @@
                             <groupId>org.apache.maven.plugins</groupId>
                             <artifactId>maven-compiler-plugin</artifactId>
                             <configuration>
+                                <fork>true</fork>
                                 <compilerArgs combine.children="append">
                                     <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                                     <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>

@@ -20,6 +20,8 @@
     <properties>
         <!-- All classes share one JVM, and their static fields keep stopped brokers, some 8 MB each. -->
         <mortise.test.heap>1g</mortise.test.heap>
+        <!-- By default, a consumer of RocketMQ 5.x waits a second before it takes its queues. -->
+        <mortise.test.moduleOptions>-Drocketmq.client.rebalance.minInterval=50</mortise.test.moduleOptions>
     </properties>
 
     <dependencies>
@@ -160,20 +162,20 @@
             <type>pom</type>
             <scope>test</scope>
             <exclusions>
-                <!-- Embedded brokers would start them without their libraries. -->
-                <exclusion><groupId>io.mortise</groupId><artifactId>mortise-connector-amqp</artifactId></exclusion>
-                <exclusion><groupId>io.mortise</groupId><artifactId>mortise-connector-debezium</artifactId></exclusion>
-                <exclusion><groupId>io.mortise</groupId><artifactId>mortise-connector-file</artifactId></exclusion>
-                <exclusion><groupId>io.mortise</groupId><artifactId>mortise-connector-http</artifactId></exclusion>
-                <exclusion><groupId>io.mortise</groupId><artifactId>mortise-connector-kafka</artifactId></exclusion>
-                <exclusion><groupId>io.mortise</groupId><artifactId>mortise-connector-kafka-connect</artifactId></exclusion>
-                <exclusion><groupId>io.mortise</groupId><artifactId>mortise-connector-mongodb</artifactId></exclusion>
-                <exclusion><groupId>io.mortise</groupId><artifactId>mortise-connector-mqtt</artifactId></exclusion>
-                <exclusion><groupId>io.mortise</groupId><artifactId>mortise-connector-opensearch</artifactId></exclusion>
-                <exclusion><groupId>io.mortise</groupId><artifactId>mortise-connector-pulsar</artifactId></exclusion>
-                <exclusion><groupId>io.mortise</groupId><artifactId>mortise-connector-redis</artifactId></exclusion>
-                <exclusion><groupId>io.mortise</groupId><artifactId>mortise-connector-s3</artifactId></exclusion>
+                <!-- Only so that it is built before. Embedded brokers would start the optional connectors without their libraries. -->
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
             </exclusions>
+        </dependency>
+        <dependency>
+            <!-- Only so that it is generated before. -->
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-bom</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
         </dependency>
         <dependency>
             <!-- Only so that it is built before. -->
@@ -340,19 +342,6 @@
 
     <build>
         <plugins>
-            <plugin>
-                <!-- Leaks are found and reported with where the buffer was made, but without its last accesses: those records hold the classes on their
-                     stacks, so a static buffer of Netty's HTTP/2 would keep uninstalled plugins. To see them: -Dio.netty.leakDetection.targetRecords=4 -->
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-surefire-plugin</artifactId>
-                <configuration>
-                    <systemPropertyVariables>
-                        <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
-                        <!-- By default, a consumer of RocketMQ 5.x waits a second before it takes its queues. -->
-                        <rocketmq.client.rebalance.minInterval>50</rocketmq.client.rebalance.minInterval>
-                    </systemPropertyVariables>
-                </configuration>
-            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>

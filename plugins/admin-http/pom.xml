@@ -17,6 +17,10 @@
     <name>Mortise admin: HTTP</name>
     <description>The administration API of a broker over HTTP.</description>
 
+    <properties>
+        <mortise.architecture.libraries>io.netty com.fasterxml.jackson</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.netty</groupId>

@@ -17,6 +17,11 @@
     <name>Mortise AMQP: management</name>
     <description>RabbitMQ's management API and its metrics.</description>
 
+    <properties>
+        <mortise.architecture.package>io.mortise.protocol.amqp</mortise.architecture.package>
+        <mortise.architecture.libraries>io.netty com.fasterxml.jackson io.mortise.connections</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>

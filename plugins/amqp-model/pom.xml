@@ -17,6 +17,11 @@
     <name>Mortise AMQP: model</name>
     <description>Exchanges, bindings and queues, whatever version of AMQP reaches them.</description>
 
+    <properties>
+        <mortise.architecture.package>io.mortise.protocol.amqp</mortise.architecture.package>
+        <mortise.architecture.libraries>io.netty</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>

@@ -17,6 +17,11 @@
     <name>Mortise AMQP: wire</name>
     <description>The frames, channels and methods of AMQP 0-9-1.</description>
 
+    <properties>
+        <mortise.architecture.package>io.mortise.protocol.amqp</mortise.architecture.package>
+        <mortise.architecture.libraries>io.netty io.mortise.connections</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>

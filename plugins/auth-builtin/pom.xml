@@ -16,4 +16,8 @@
     <artifactId>mortise-auth-builtin</artifactId>
     <name>Mortise auth: built-in users and rules</name>
     <description>Users with passwords that the broker keeps.</description>
+
+    <properties>
+        <mortise.architecture.libraries>com.fasterxml.jackson org.yaml.snakeyaml</mortise.architecture.libraries>
+    </properties>
 </project>

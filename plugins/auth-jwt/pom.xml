@@ -17,6 +17,12 @@
     <name>Mortise auth: JSON Web Tokens</name>
     <description>JSON Web Tokens as passwords.</description>
 
+    <properties>
+        <mortise.architecture.libraries>com.nimbusds</mortise.architecture.libraries>
+        <!-- Without the optimizing compiler, RSA takes much longer. -->
+        <mortise.test.compilerLevel>4</mortise.test.compilerLevel>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>com.nimbusds</groupId>

@@ -17,6 +17,10 @@
     <name>Mortise connections</name>
     <description>What protocol plugins share about their clients' connections. Each bundle holds its own copy.</description>
 
+    <properties>
+        <mortise.architecture.libraries>io.netty</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>

@@ -17,6 +17,10 @@
     <name>Mortise connector: AMQP</name>
     <description>RabbitMQ: sink and source.</description>
 
+    <properties>
+        <mortise.architecture.libraries>com.fasterxml.jackson com.rabbitmq.client</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>com.rabbitmq</groupId>

@@ -17,6 +17,10 @@
     <name>Mortise connector: Debezium</name>
     <description>Changes of PostgreSQL, MySQL, MariaDB and MongoDB, by Debezium.</description>
 
+    <properties>
+        <mortise.architecture.libraries>com.fasterxml.jackson org.apache.kafka io.debezium org.bson</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.debezium</groupId>

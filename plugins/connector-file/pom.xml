@@ -17,6 +17,10 @@
     <name>Mortise connector: file</name>
     <description>Files: sink and source.</description>
 
+    <properties>
+        <mortise.architecture.libraries>com.fasterxml.jackson</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>

@@ -17,6 +17,10 @@
     <name>Mortise connector: HTTP</name>
     <description>Webhooks out and in.</description>
 
+    <properties>
+        <mortise.architecture.libraries>com.fasterxml.jackson com.sun.net.httpserver</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>

@@ -17,6 +17,10 @@
     <name>Mortise connector: JDBC</name>
     <description>Connectors to and from tables of SQL databases.</description>
 
+    <properties>
+        <mortise.architecture.libraries>com.fasterxml.jackson org.postgresql</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>org.postgresql</groupId>

@@ -17,6 +17,10 @@
     <name>Mortise connector: Kafka Connect</name>
     <description>Runs unmodified connectors of Kafka Connect.</description>
 
+    <properties>
+        <mortise.architecture.libraries>com.fasterxml.jackson org.apache.kafka io.netty</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>

@@ -17,6 +17,10 @@
     <name>Mortise connector: Kafka</name>
     <description>Another Kafka cluster: sink and source.</description>
 
+    <properties>
+        <mortise.architecture.libraries>org.apache.kafka</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>org.apache.kafka</groupId>

@@ -17,6 +17,10 @@
     <name>Mortise connector: MongoDB</name>
     <description>MongoDB: sink and source.</description>
 
+    <properties>
+        <mortise.architecture.libraries>com.fasterxml.jackson com.mongodb org.bson</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>org.mongodb</groupId>

@@ -17,6 +17,10 @@
     <name>Mortise connector: MQTT</name>
     <description>Another MQTT broker: sink and source.</description>
 
+    <properties>
+        <mortise.architecture.libraries>org.eclipse.paho</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>org.eclipse.paho</groupId>

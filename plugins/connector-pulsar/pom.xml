@@ -17,6 +17,10 @@
     <name>Mortise connector: Pulsar</name>
     <description>Apache Pulsar: sink and source.</description>
 
+    <properties>
+        <mortise.architecture.libraries>org.apache.pulsar</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>org.apache.pulsar</groupId>

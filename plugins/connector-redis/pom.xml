@@ -17,6 +17,10 @@
     <name>Mortise connector: Redis</name>
     <description>Redis: streams, hashes, channels.</description>
 
+    <properties>
+        <mortise.architecture.libraries>com.fasterxml.jackson redis.clients.jedis</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>redis.clients</groupId>

@@ -17,6 +17,12 @@
     <name>Mortise connector: S3</name>
     <description>Objects in S3: sink.</description>
 
+    <properties>
+        <mortise.architecture.libraries>com.fasterxml.jackson software.amazon.awssdk org.apache.parquet io.airlift.compress</mortise.architecture.libraries>
+        <!-- Not on the class path of the tests, because it is not in the bundle. Read by Surefire and by tests/runner. -->
+        <maven.test.dependency.excludes>org.apache.hadoop:hadoop-client-api</maven.test.dependency.excludes>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>software.amazon.awssdk</groupId>
@@ -70,30 +76,29 @@
             </exclusions>
         </dependency>
         <dependency>
-            <!-- An independent reader of Parquet. -->
-            <groupId>org.duckdb</groupId>
-            <artifactId>duckdb_jdbc</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-connector-testing</artifactId>
             <scope>test</scope>
         </dependency>
     </dependencies>
 
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-surefire-plugin</artifactId>
-                <configuration>
-                    <!-- As in the bundle. -->
-                    <classpathDependencyExcludes>
-                        <exclude>org.apache.hadoop:hadoop-client-api</exclude>
-                    </classpathDependencyExcludes>
-                </configuration>
-            </plugin>
-        </plugins>
-    </build>
+    <profiles>
+        <profile>
+            <!-- A build without tests does not download DuckDB. -->
+            <id>tests</id>
+            <activation>
+                <property>
+                    <name>!maven.test.skip</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <!-- An independent reader of Parquet. -->
+                    <groupId>org.duckdb</groupId>
+                    <artifactId>duckdb_jdbc</artifactId>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

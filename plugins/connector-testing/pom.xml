@@ -20,6 +20,11 @@
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-spi</artifactId>
+            <type>test-jar</type>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-kernel</artifactId>
         </dependency>
         <dependency>
@@ -56,4 +61,19 @@
             <artifactId>slf4j-jdk14</artifactId>
         </dependency>
     </dependencies>
+
+    <profiles>
+        <profile>
+            <!-- These classes serve tests only, and need the SPI's test kit. -->
+            <id>without-tests</id>
+            <activation>
+                <property>
+                    <name>maven.test.skip</name>
+                </property>
+            </activation>
+            <properties>
+                <maven.main.skip>true</maven.main.skip>
+            </properties>
+        </profile>
+    </profiles>
 </project>

@@ -17,6 +17,10 @@
     <name>Mortise formats</name>
     <description>Avro, Protobuf and JSON Schema for the records of all connectors.</description>
 
+    <properties>
+        <mortise.architecture.libraries>com.fasterxml.jackson org.apache.avro com.google.protobuf com.networknt.schema</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>

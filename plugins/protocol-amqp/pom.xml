@@ -17,6 +17,10 @@
     <name>Mortise protocol: AMQP 0-9-1</name>
     <description>AMQP 0-9-1 for RabbitMQ's clients and tools.</description>
 
+    <properties>
+        <mortise.architecture.libraries>io.netty io.mortise.connections</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>

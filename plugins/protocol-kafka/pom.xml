@@ -17,6 +17,10 @@
     <name>Mortise protocol: Kafka</name>
     <description>Kafka's wire protocol.</description>
 
+    <properties>
+        <mortise.architecture.libraries>io.netty io.mortise.connections org.apache.kafka com.yammer.metrics com.google.re2j</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>

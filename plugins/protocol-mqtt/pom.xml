@@ -17,6 +17,10 @@
     <name>Mortise protocol: MQTT</name>
     <description>MQTT 3.1.1 and 5.0.</description>
 
+    <properties>
+        <mortise.architecture.libraries>io.netty io.mortise.connections</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>

@@ -17,6 +17,10 @@
     <name>Mortise protocol: RocketMQ</name>
     <description>RocketMQ's remoting and gRPC protocols.</description>
 
+    <properties>
+        <mortise.architecture.libraries>io.netty io.mortise.connections com.google.protobuf</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>

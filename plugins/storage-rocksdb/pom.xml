@@ -17,6 +17,10 @@
     <name>Mortise storage: RocksDB</name>
     <description>A storage engine on RocksDB.</description>
 
+    <properties>
+        <mortise.architecture.libraries>org.rocksdb</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>org.rocksdb</groupId>

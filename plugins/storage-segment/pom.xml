@@ -16,4 +16,9 @@
     <artifactId>mortise-storage-segment</artifactId>
     <name>Mortise storage: segments</name>
     <description>The default storage engine, which keeps logs in files.</description>
+
+    <properties>
+        <!-- Without the optimizing compiler, the model tests take much longer. -->
+        <mortise.test.compilerLevel>4</mortise.test.compilerLevel>
+    </properties>
 </project>

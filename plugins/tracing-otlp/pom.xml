@@ -16,6 +16,10 @@
     <artifactId>mortise-tracing-otlp</artifactId>
     <name>Mortise tracing: OpenTelemetry by OTLP</name>
 
+    <properties>
+        <mortise.architecture.libraries>io.opentelemetry</mortise.architecture.libraries>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.opentelemetry</groupId>

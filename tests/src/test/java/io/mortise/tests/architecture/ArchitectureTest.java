@@ -79,6 +79,7 @@ final class ArchitectureTest {
                     "distribution",
                     "simulation",
                     "tests",
+                    "tests/runner",
                     "bench");
 
     private static final Predicate<String> MAKES_EVENT_LOOPS = in("io.mortise.kernel.listener");

@@ -2,7 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.architecture;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One module, and what its classes may refer to beside the JDK and their own packages.
@@ -18,13 +27,27 @@ record Room(String folder, String root, List<String> mayUse) {
     private static final String NETTY = "io.netty.";
     private static final String JACKSON = "com.fasterxml.jackson.";
     private static final String CONNECTIONS = "io.mortise.connections.";
-    private static final String KAFKA = "org.apache.kafka.";
+    private static final List<String> FORBIDDEN =
+            List.of("io.mortise.", "org.osgi.", "org.apache.felix.");
 
     Room {
         mayUse = List.copyOf(mayUse);
     }
 
     static List<Room> all() {
+        try (Stream<Path> folders = Files.list(SourceTree.ROOT.resolve("plugins"))) {
+            Stream<Room> plugins =
+                    folders.filter(it -> Files.isDirectory(it.resolve("src/main/java")))
+                            .filter(it -> !it.endsWith("connector-testing"))
+                            .sorted()
+                            .map(Room::plugin);
+            return Stream.concat(outsidePlugins().stream(), plugins).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static List<Room> outsidePlugins() {
         return List.of(
                 // What of Netty each package of the SPI may name is a rule of its own.
                 new Room("spi", "io.mortise.spi", List.of(NETTY, "org.osgi.annotation.", JSPECIFY)),
@@ -49,82 +72,49 @@ record Room(String folder, String root, List<String> mayUse) {
                                 "com.github.luben.zstd.",
                                 "org.roaringbitmap.",
                                 "org.xerial.snappy.")),
-                plugin("connections", "connections", NETTY),
-                plugin("protocol-mqtt", "protocol.mqtt", NETTY, CONNECTIONS),
-                plugin("amqp-model", "protocol.amqp", NETTY),
-                plugin("amqp-wire", "protocol.amqp", NETTY, CONNECTIONS),
-                plugin("amqp-management", "protocol.amqp", NETTY, JACKSON, CONNECTIONS),
-                plugin("protocol-amqp", "protocol.amqp", NETTY, CONNECTIONS),
-                plugin(
-                        "protocol-kafka",
-                        "protocol.kafka",
-                        NETTY,
-                        CONNECTIONS,
-                        KAFKA,
-                        "com.yammer.metrics.",
-                        "com.google.re2j."),
-                plugin(
-                        "protocol-rocketmq",
-                        "protocol.rocketmq",
-                        NETTY,
-                        CONNECTIONS,
-                        "com.google.protobuf."),
-                plugin("storage-segment", "storage.segment"),
-                plugin("storage-memory", "storage.memory"),
-                plugin("storage-rocksdb", "storage.rocksdb", "org.rocksdb."),
-                plugin("auth-builtin", "auth.builtin", JACKSON, "org.yaml.snakeyaml."),
-                plugin("auth-jwt", "auth.jwt", "com.nimbusds."),
-                plugin("tracing-otlp", "tracing.otlp", "io.opentelemetry."),
-                plugin(
-                        "formats",
-                        "formats",
-                        JACKSON,
-                        "org.apache.avro.",
-                        "com.google.protobuf.",
-                        "com.networknt.schema."),
-                plugin("connector-jdbc", "connector.jdbc", JACKSON, "org.postgresql."),
-                plugin(
-                        "connector-mongodb",
-                        "connector.mongodb",
-                        JACKSON,
-                        "com.mongodb.",
-                        "org.bson."),
-                plugin("connector-pulsar", "connector.pulsar", "org.apache.pulsar."),
-                plugin(
-                        "connector-s3",
-                        "connector.s3",
-                        JACKSON,
-                        "software.amazon.awssdk.",
-                        "org.apache.parquet.",
-                        "io.airlift.compress."),
-                plugin(
-                        "connector-debezium",
-                        "connector.debezium",
-                        JACKSON,
-                        KAFKA,
-                        "io.debezium.",
-                        "org.bson."),
-                plugin("connector-http", "connector.http", JACKSON, "com.sun.net.httpserver."),
-                plugin("connector-redis", "connector.redis", JACKSON, "redis.clients.jedis."),
-                plugin("connector-opensearch", "connector.opensearch", JACKSON),
-                plugin("connector-kafka-connect", "connector.kafkaconnect", JACKSON, KAFKA, NETTY),
-                plugin("connector-kafka", "connector.kafka", KAFKA),
-                plugin("connector-mqtt", "connector.mqtt", "org.eclipse.paho."),
-                plugin("connector-amqp", "connector.amqp", JACKSON, "com.rabbitmq.client."),
-                plugin("connector-file", "connector.file", JACKSON),
-                plugin("admin-http", "admin.http", NETTY, JACKSON),
-                plugin("admin-console", "admin.console"),
                 new Room("cli", "io.mortise.cli", List.of("picocli.", JACKSON, JSPECIFY)));
     }
 
     /**
-     * A plugin sees the SPI and its own libraries: never the kernel, never another plugin, never
-     * OSGi.
+     * A plugin sees the SPI and the packages that its pom lists in the property {@code
+     * mortise.architecture.libraries}: never the kernel, another plugin or OSGi. Its own package
+     * follows from its folder ({@code io.mortise.connector.kafkaconnect} for {@code
+     * connector-kafka-connect}), unless {@code mortise.architecture.package} names it.
      */
-    private static Room plugin(String folder, String root, String... libraries) {
-        var mayUse = new java.util.ArrayList<>(List.of(SPI, SLF4J, JSPECIFY));
-        mayUse.addAll(List.of(libraries));
-        return new Room("plugins/" + folder, "io.mortise." + root, mayUse);
+    private static Room plugin(Path folder) {
+        String name = folder.getFileName().toString();
+        String pom;
+        try {
+            pom = Files.readString(folder.resolve("pom.xml"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        List<String> libraries =
+                property(pom, "libraries").stream()
+                        .flatMap(it -> Stream.of(it.strip().split("\\s+")))
+                        .map(it -> it + ".")
+                        .toList();
+        assertThat(libraries)
+                .as("the libraries of %s", name)
+                .filteredOn(it -> !it.equals(CONNECTIONS))
+                .noneMatch(it -> FORBIDDEN.stream().anyMatch(other -> overlap(it, other)));
+        String root = "io.mortise." + name.replaceFirst("-", ".").replace("-", "");
+        return new Room(
+                "plugins/" + name,
+                property(pom, "package").orElse(root),
+                Stream.concat(Stream.of(SPI, SLF4J, JSPECIFY), libraries.stream()).toList());
+    }
+
+    private static Optional<String> property(String pom, String name) {
+        return Pattern.compile("<mortise\\.architecture\\." + name + ">([^<]+)<")
+                .matcher(pom)
+                .results()
+                .map(it -> it.group(1))
+                .findFirst();
+    }
+
+    private static boolean overlap(String prefix, String other) {
+        return prefix.startsWith(other) || other.startsWith(prefix);
     }
 
     boolean owns(String className) {

@@ -11,12 +11,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 
 /**
@@ -38,8 +40,22 @@ final class BundleTest {
     }
 
     @Test
-    void noneIsLeftOut() {
-        assertThat(Shipped.bundles()).hasSize(13);
+    void noneIsLeftOut() throws IOException {
+        Path plugins = Path.of(System.getProperty("mortise.root"), "plugins");
+        String descriptor = "src/main/resources/META-INF/mortise/plugin.json";
+        String version = System.getProperty("mortise.version");
+        try (Stream<Path> folders = Files.list(plugins)) {
+            assertThat(Stream.concat(bundles().stream(), Shipped.jars("connectors").stream()))
+                    .map(it -> it.getFileName().toString())
+                    .as("the plugins in distribution/pom.xml")
+                    .containsExactlyInAnyOrderElementsOf(
+                            folders.filter(it -> Files.exists(it.resolve(descriptor)))
+                                    .map(
+                                            it ->
+                                                    "mortise-%s-%s.jar"
+                                                            .formatted(it.getFileName(), version))
+                                    .toList());
+        }
     }
 
     @ParameterizedTest

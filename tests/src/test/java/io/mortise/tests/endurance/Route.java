@@ -8,15 +8,27 @@ import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.Yaml;
 
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * A way into or out of a server by one connector: an entry of {@code routes.yaml}, which explains
- * the members.
+ * One connector with its server: an entry of a plugin's {@code src/test/routes.yaml}.
+ *
+ * @param name ends with {@code _sink} or {@code _source}
+ * @param uses another plugin that the connector needs
+ * @param once true if no record may arrive twice
+ * @param listens true if the other system is the connector's client
+ * @param missesStall true if the connector cannot tell a stalled server from an idle one
+ * @param topic where a source's records arrive, if that is not NAME
+ * @param archive the beginning of the file name of a Kafka Connect connector
+ * @param settings NAME stands for the name of the connector and of its table, queue or folder in
+ *     the server, and PORT for the server's port
  */
 record Route(
         String name,
@@ -38,10 +50,18 @@ record Route(
     }
 
     static List<Route> all() throws IOException {
-        try (InputStream in = Route.class.getResourceAsStream("routes.yaml")) {
-            Object entries = new Yaml().load(in);
-            return List.of(new ObjectMapper().convertValue(entries, Route[].class));
+        List<Route> routes = new ArrayList<>();
+        Path plugins = Path.of(System.getProperty("mortise.root"), "plugins");
+        try (Stream<Path> folders = Files.list(plugins)) {
+            for (Path folder : folders.sorted().toList()) {
+                Path file = folder.resolve("src/test/routes.yaml");
+                if (Files.exists(file)) {
+                    Object entries = new Yaml().load(Files.readString(file));
+                    routes.addAll(List.of(new ObjectMapper().convertValue(entries, Route[].class)));
+                }
+            }
         }
+        return routes;
     }
 
     boolean isSink() {

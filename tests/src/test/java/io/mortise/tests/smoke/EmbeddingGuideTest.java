@@ -63,7 +63,7 @@ final class EmbeddingGuideTest {
 
     @Test
     void theArtifactsHaveTheirVersionsInTheBom() throws Exception {
-        String bom = Files.readString(ROOT.resolve("bom/pom.xml"));
+        String bom = Files.readString(ROOT.resolve("bom/target/bom.xml"));
         Matcher named =
                 Pattern.compile("<artifactId>(mortise-.*?)</artifactId>").matcher(block("xml"));
         assertThat(named.results().map(it -> it.group(1)).toList())

@@ -41,8 +41,8 @@
                             <goal>deploy-file</goal>
                         </goals>
                         <configuration>
-                            <pomFile>${mortise.root}/bom/pom.xml</pomFile>
-                            <file>${mortise.root}/bom/pom.xml</file>
+                            <pomFile>${mortise.root}/bom/target/bom.xml</pomFile>
+                            <file>${mortise.root}/bom/target/bom.xml</file>
                         </configuration>
                     </execution>
                     <execution>

@@ -1,0 +1,25 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.runner;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * One process of a run.
+ *
+ * @param name unique within the run, and usable as a file name
+ * @param directory the working directory
+ * @param testClasses the number of results that the process must write
+ */
+record Job(String name, Path directory, List<String> command, int testClasses) {
+    static Path log(Path reports, String name) {
+        return reports.resolve(name + ".log");
+    }
+
+    /** Returns the file to which a {@link TestJvm} writes its results. */
+    static Path results(Path reports, String name) {
+        return reports.resolve(name + ".tsv");
+    }
+}

@@ -1,0 +1,126 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.runner;
+
+import com.sun.management.OperatingSystemMXBean;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Runs jobs in their order and prints a line when each one ends. Many tests mostly wait for servers
+ * and timers, so the pool starts further jobs, up to a maximum, while the processors are idle.
+ */
+final class JobPool {
+    private static final double BUSY_CPU_LOAD = 0.85;
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
+    private static final OperatingSystemMXBean SYSTEM =
+            ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    private static final long MEMORY_PER_JOB_BYTES = 3L << 30;
+    private static final int MAX_JOBS_PER_PROCESSOR = 3;
+
+    private final Path reports;
+    private final int maxJobs;
+    private final Duration timeLimit;
+    private final PrintStream out;
+    private final AtomicInteger finished = new AtomicInteger();
+
+    /**
+     * @param timeLimit of one job; a job that takes longer is killed and fails
+     */
+    JobPool(Path reports, int maxJobs, Duration timeLimit, PrintStream out) {
+        this.reports = reports;
+        this.maxJobs = maxJobs;
+        this.timeLimit = timeLimit;
+        this.out = out;
+    }
+
+    static int defaultMaxJobs() {
+        return Math.clamp(
+                SYSTEM.getTotalMemorySize() / MEMORY_PER_JOB_BYTES,
+                1,
+                MAX_JOBS_PER_PROCESSOR * SYSTEM.getAvailableProcessors());
+    }
+
+    List<JobResult> run(List<Job> jobs) throws InterruptedException {
+        List<Future<JobResult>> results = new ArrayList<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var completed = new ExecutorCompletionService<JobResult>(threads);
+            int running = 0;
+            for (Job job : jobs) {
+                while (running >= Math.min(maxJobs, SYSTEM.getAvailableProcessors() + 1)) {
+                    SYSTEM.getCpuLoad(); // The next call measures from here.
+                    if (completed.poll(SAMPLE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS) != null) {
+                        running--;
+                    } else if (running < maxJobs && SYSTEM.getCpuLoad() < BUSY_CPU_LOAD) {
+                        break;
+                    }
+                }
+                results.add(completed.submit(() -> run(job, jobs.size())));
+                running++;
+            }
+        }
+        return results.stream().map(Future::resultNow).toList();
+    }
+
+    private JobResult run(Job job, int total) throws IOException, InterruptedException {
+        Path log = Job.log(reports, job.name());
+        long startNanos = System.nanoTime();
+        Process process =
+                new ProcessBuilder(job.command())
+                        .directory(job.directory().toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start();
+        process.getOutputStream().close();
+        boolean timedOut = !process.waitFor(timeLimit);
+        if (timedOut) {
+            dumpThreadsAndKill(process);
+        }
+        Path results = Job.results(reports, job.name());
+        List<ClassResult> classes =
+                Files.exists(results)
+                        ? Files.readAllLines(results).stream().map(ClassResult::parse).toList()
+                        : List.of();
+        String failure = "";
+        if (timedOut) {
+            failure = "killed after " + timeLimit.toMinutes() + " minutes";
+        } else if (process.exitValue() != 0) {
+            failure = "exit code " + process.exitValue();
+        } else if (classes.size() < job.testClasses()) {
+            failure = "exited before its last class";
+        }
+        var result = new JobResult(job.name(), failure, log, classes);
+        out.printf(
+                "[%d/%d] %-28s %5d s  %s%n",
+                finished.incrementAndGet(),
+                total,
+                job.name(),
+                Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
+                result.succeeded() ? "ok" : "FAILED");
+        return result;
+    }
+
+    /** SIGQUIT makes a JVM print its threads to the log. */
+    private static void dumpThreadsAndKill(Process process)
+            throws IOException, InterruptedException {
+        new ProcessBuilder("bash", "-c", "kill -QUIT " + process.pid()).start().waitFor();
+        process.waitFor(Duration.ofSeconds(2));
+        List<ProcessHandle> descendants = process.descendants().toList();
+        process.destroyForcibly().waitFor();
+        descendants.forEach(ProcessHandle::destroyForcibly);
+    }
+}

@@ -1,0 +1,146 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.runner;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.Launcher;
+import org.junit.platform.launcher.TagFilter;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The main class of a test JVM. It runs test classes one after the other and appends a {@link
+ * ClassResult} for each to a file. Arguments: that file, then the class names.
+ */
+public final class TestJvm {
+    /** Begins the line of the log that names a failed test; its stack trace follows. */
+    static final String FAILED = "FAILED ";
+
+    /** Begins the line of the log that names a skipped test and the reason. */
+    static final String SKIPPED = "SKIPPED ";
+
+    /** Tests may replace {@code System.out}. */
+    private static final PrintStream LOG = System.out;
+
+    private TestJvm() {}
+
+    public static void main(String[] arguments) {
+        int status = 1;
+        try {
+            Launcher launcher = LauncherFactory.create();
+            for (String name : List.of(arguments).subList(1, arguments.length)) {
+                append(Path.of(arguments[0]), run(launcher, name));
+            }
+            status = 0;
+        } catch (RuntimeException | Error e) {
+            e.printStackTrace(LOG);
+        } finally {
+            // Threads and processes that a test left behind must not outlive the job.
+            ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+            System.exit(status);
+        }
+    }
+
+    private static ClassResult run(Launcher launcher, String name) {
+        var request =
+                LauncherDiscoveryRequestBuilder.request()
+                        .selectors(DiscoverySelectors.selectClass(name));
+        if (!Boolean.getBoolean("mortise.deep")) {
+            request.filters(TagFilter.excludeTags("deep"));
+        }
+        LOG.println("Running " + name);
+        var counter = new Counter(name);
+        long startNanos = System.nanoTime();
+        long startCpuMillis = CpuTime.millis();
+        launcher.execute(request.build(), counter);
+        Thread.interrupted(); // A test that timed out leaves the flag set.
+        return counter.result(
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
+                Math.max(0, CpuTime.millis() - startCpuMillis));
+    }
+
+    private static void append(Path file, ClassResult result) {
+        try {
+            Files.writeString(file, result.toLine() + "\n", CREATE, APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Counts the tests of one class. A container that fails or is skipped counts as one test. */
+    private static final class Counter implements TestExecutionListener {
+        private static final long SLOW_TEST_MILLIS = 1_000;
+
+        private final String className;
+        private int passed;
+        private int failed;
+        private int skipped;
+        private long testStartNanos;
+
+        Counter(String className) {
+            this.className = className;
+        }
+
+        @Override
+        public synchronized void executionStarted(TestIdentifier test) {
+            testStartNanos = System.nanoTime();
+        }
+
+        @Override
+        public synchronized void executionSkipped(TestIdentifier test, String reason) {
+            skipped++;
+            LOG.println(SKIPPED + describe(test) + ": " + reason);
+        }
+
+        @Override
+        public synchronized void executionFinished(
+                TestIdentifier test, TestExecutionResult result) {
+            switch (result.getStatus()) {
+                case SUCCESSFUL -> {
+                    if (test.isTest()) {
+                        passed++;
+                        logIfSlow(test);
+                    }
+                }
+                case ABORTED ->
+                        executionSkipped(
+                                test, result.getThrowable().map(Throwable::getMessage).orElse(""));
+                case FAILED -> {
+                    failed++;
+                    LOG.println(FAILED + describe(test));
+                    result.getThrowable().ifPresent(cause -> cause.printStackTrace(LOG));
+                }
+            }
+        }
+
+        private void logIfSlow(TestIdentifier test) {
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - testStartNanos);
+            if (millis >= SLOW_TEST_MILLIS) {
+                LOG.println("Passed in " + millis + " ms: " + describe(test));
+            }
+        }
+
+        private String describe(TestIdentifier test) {
+            return className + " " + test.getLegacyReportingName();
+        }
+
+        synchronized ClassResult result(long wallMillis, long cpuMillis) {
+            return new ClassResult(className, passed, failed, skipped, wallMillis, cpuMillis);
+        }
+    }
+}

@@ -27,6 +27,8 @@ final class SourceTreeTest {
         assertThat(copy("mortise").toFile().setExecutable(true)).isTrue();
         copy("distribution/src/main/conf/mortise.yaml");
         copy("distribution/src/main/bin/find-jdk");
+        copy(".ci/toolchain");
+        copy(".ci/build");
         write("distribution/pom.xml", "<parent>\n  <version>9.1</version>\n</parent>\n");
         write("pom.xml", "");
         for (String folder : List.of(".mvn", "spi", "kernel", "plugins", "cli")) {
@@ -111,13 +113,15 @@ final class SourceTreeTest {
             assertThat(programs.resolve(name).toFile().setExecutable(true)).isTrue();
         }
         var command = new ProcessBuilder(tree.resolve("mortise").toString(), "start");
+        command.environment().clear();
+        command.environment().put("HOME", tree.toString());
         command.environment().put("PATH", programs.toString());
         command.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Process process = command.redirectErrorStream(true).start();
         assertThat(process.inputReader().lines())
                 .last()
                 .asString()
-                .endsWith("apt-get install nodejs npm");
+                .contains("the build needs Node.js 18 with npm");
         assertThat(process.waitFor()).isOne();
     }
 }

@@ -10,6 +10,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.tests.login.QuickPasswords;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,6 +44,7 @@ final class AmqpBroker implements AutoCloseable {
     static AmqpBroker startWithUsers(Path data) throws IOException, InterruptedException {
         return new AmqpBroker(
                 EmbeddedBroker.builder(data)
+                        .config(QuickPasswords.CONFIG)
                         .plugins("protocol-amqp", "auth-builtin", "storage-segment")
                         .start());
     }

@@ -11,6 +11,7 @@ import io.mortise.protocol.amqp.codec.method.ChannelClose;
 import io.mortise.protocol.amqp.codec.method.ChannelCloseOk;
 import io.mortise.protocol.amqp.codec.method.ChannelOpen;
 import io.mortise.protocol.amqp.codec.method.ChannelOpenOk;
+import io.mortise.tests.login.QuickPasswords;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ class ClosedChannelTest {
         try (AmqpBroker broker =
                         AmqpBroker.start(
                                 EmbeddedBroker.builder(data)
+                                        .config(QuickPasswords.CONFIG)
                                         .plugins("protocol-amqp", "auth-builtin", "storage-segment")
                                         .users(UsersFile.read("users.yaml", USERS)));
                 RawClient client =

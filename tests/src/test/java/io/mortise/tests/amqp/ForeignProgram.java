@@ -3,10 +3,10 @@
 package io.mortise.tests.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+
+import io.mortise.connector.testing.TestTools;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** A client in another language, which is told the broker's address in URL. */
 public final class ForeignProgram implements AutoCloseable {
@@ -55,8 +54,7 @@ public final class ForeignProgram implements AutoCloseable {
      * @return the copy
      */
     public static Path withNodeModules(String name) throws IOException, InterruptedException {
-        need("node", "nodejs");
-        need("npm", "npm");
+        TestTools.require("node", "npm");
         Path copy = Path.of(System.getProperty("mortise.root"), "tests/target/clients", name);
         Files.createDirectories(copy);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(CLIENTS.resolve(name))) {
@@ -68,33 +66,9 @@ public final class ForeignProgram implements AutoCloseable {
         return copy;
     }
 
-    /**
-     * Skips the test where a program is missing, but for CI, which installs it.
-     *
-     * @param debianPackage where it is from
-     */
-    static void need(String program, String debianPackage) {
-        boolean found =
-                Stream.of(System.getenv("PATH").split(":", -1))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
-        need(found, program, debianPackage);
-    }
-
-    /** The same of a library for {@link #PYTHON}. */
+    /** Fails unless this library is installed for {@link #PYTHON}. */
     public static void needPython(String library) {
-        Path module = Path.of("/usr/lib/python3/dist-packages", library);
-        need(Files.isDirectory(module), library, "python3-" + library.replace('_', '-'));
-    }
-
-    private static void need(boolean found, String what, String debianPackage) {
-        if (found) {
-            return;
-        }
-        String text = what + " is missing; on Debian: apt-get install " + debianPackage;
-        if (System.getenv("CI") != null) {
-            fail(text);
-        }
-        abort(text);
+        TestTools.file(Path.of("/usr/lib/python3/dist-packages", library));
     }
 
     /** Reads until it prints that line. */

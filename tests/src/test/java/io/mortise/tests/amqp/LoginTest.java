@@ -16,6 +16,7 @@ import com.rabbitmq.client.PossibleAuthenticationFailureException;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.tests.login.QuickPasswords;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,7 +71,8 @@ class LoginTest {
                                       certificate: server.crt
                                       key: server.key
                                       clients: clients.crt
-                                """);
+                                """
+                                        + QuickPasswords.CONFIG);
         try (AmqpBroker broker = AmqpBroker.start(wanted)) {
             try (Connection connection = external(broker, server, known).newConnection()) {
                 AMQP.BasicProperties mine =

@@ -3,10 +3,11 @@
 package io.mortise.tests.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+
+import io.mortise.connector.testing.TestTools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,9 +29,7 @@ class RabbitmqadminTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        assumeTrue(
-                Files.isExecutable(SCRIPT),
-                SCRIPT + " is missing; on Debian: apt-get install rabbitmq-server");
+        TestTools.file(SCRIPT);
         folder = directory;
         broker = AmqpBroker.startWithUsers(directory.resolve("data"));
     }

@@ -18,6 +18,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.tests.login.QuickPasswords;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,6 +42,7 @@ class TopicPermissionsTest {
         broker =
                 AmqpBroker.start(
                         EmbeddedBroker.builder(data)
+                                .config(QuickPasswords.CONFIG)
                                 .plugins(
                                         "protocol-amqp",
                                         "protocol-mqtt",

@@ -3,12 +3,11 @@
 package io.mortise.tests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
+import io.mortise.connector.testing.TestTools;
 import io.mortise.tests.process.BrokerProcess;
 
 import java.io.BufferedReader;
@@ -36,8 +35,8 @@ final class Browser implements AutoCloseable {
     private final Writer steps;
 
     Browser(BrokerProcess broker) throws IOException, InterruptedException {
-        var builder = new ProcessBuilder(program("node", "nodejs"), "driver.mjs");
-        builder.environment().put("CHROMIUM", program("chromium", "chromium"));
+        var builder = new ProcessBuilder(TestTools.program("node").toString(), "driver.mjs");
+        builder.environment().put("CHROMIUM", TestTools.program("chromium").toString());
         builder.environment().put("URL", "http://127.0.0.1:" + broker.adminPort() + "/");
         install();
         process = builder.directory(FOLDER.toFile()).redirectErrorStream(true).start();
@@ -79,7 +78,7 @@ final class Browser implements AutoCloseable {
         }
         Process npm =
                 new ProcessBuilder(
-                                program("npm", "npm"),
+                                TestTools.program("npm").toString(),
                                 "install",
                                 "--prefer-offline",
                                 "--no-audit",
@@ -89,17 +88,6 @@ final class Browser implements AutoCloseable {
                         .start();
         String said = new String(npm.getInputStream().readAllBytes(), UTF_8);
         assertThat(npm.waitFor()).as(said).isZero();
-    }
-
-    /** Finds it on PATH. Where it is missing the test is skipped, but for CI, which installs it. */
-    private static String program(String name, String debianPackage) {
-        String missing = name + " is missing; on Debian: apt-get install " + debianPackage;
-        return Stream.of(System.getenv("PATH").split(":", -1))
-                .map(folder -> Path.of(folder, name))
-                .filter(Files::isExecutable)
-                .map(Path::toString)
-                .findFirst()
-                .orElseGet(() -> System.getenv("CI") == null ? abort(missing) : fail(missing));
     }
 
     @Override

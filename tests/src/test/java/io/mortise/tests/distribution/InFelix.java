@@ -11,6 +11,7 @@ import io.mortise.spi.testing.tck.LogStorageTck;
 import org.apache.felix.framework.FrameworkFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,8 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 
-/** An engine passes the kit out of the bundle that is shipped, among its own classes. */
+/** Runs the storage kit once more, on the shipped bundle in its own class loader. */
+@Tag("deep")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class InFelix extends LogStorageTck {
     @TempDir private static Path cache;

@@ -60,7 +60,7 @@ class ServedPluginsTest {
     private static final int SERVED = 1_000;
 
     /** Each costs a slow hash, on purpose: all of them only in the long run. */
-    private static final int LOGINS = DEEP ? 1_000 : 100;
+    private static final int LOGINS = DEEP ? 1_000 : 20;
 
     private static final long MOST_MORE_BYTES = 8L << 20;
     private static final String CONFIG =

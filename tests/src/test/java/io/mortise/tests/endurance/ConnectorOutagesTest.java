@@ -9,9 +9,9 @@ import io.mortise.tests.endurance.FaultProxy.Fault;
 import io.mortise.tests.plugin.MqttLoad;
 
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  * {@code mortise.routes} with which routes. The broker's log stays in the temporary folder after a
  * failure.
  */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class ConnectorOutagesTest {
     private static final Duration OUTAGE =

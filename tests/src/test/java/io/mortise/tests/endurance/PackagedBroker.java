@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.mortise.connector.testing.CommittedRecords;
 import io.mortise.connector.testing.ConnectorArchive;
-import io.mortise.connector.testing.ServerProcess;
+import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.process.BrokerProcess;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -52,9 +52,7 @@ final class PackagedBroker implements AutoCloseable {
         process =
                 new BrokerProcess(
                         directory,
-                        connect
-                                ? "  kafka-connect:\n    port: " + ServerProcess.freePort() + "\n"
-                                : "");
+                        connect ? "  kafka-connect:\n    port: " + FreePorts.next() + "\n" : "");
         process.under("env", "MORTISE_JAVA_OPTS=" + OPTIONS).start();
         producer =
                 new KafkaProducer<>(

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
+import io.mortise.spi.testing.FreePorts;
 
 import java.io.IOException;
 import java.net.URI;
@@ -27,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 final class ApiServer implements AutoCloseable {
     private final Deque<ServerProcess> processes = new ArrayDeque<>();
     private final String token = UUID.randomUUID().toString();
-    private final int port = ServerProcess.freePort();
+    private final int port = FreePorts.next();
     private final Path directory;
     private final LoopbackCertificate tls;
     private final HttpClient http;
@@ -44,7 +46,7 @@ final class ApiServer implements AutoCloseable {
         Files.writeString(tokens, token + ",test,1,system:masters\n");
         List<String> command =
                 List.of(
-                        ServerProcess.program("kube-apiserver", "kubernetes-server").toString(),
+                        TestTools.program("kube-apiserver", "kubernetes-server").toString(),
                         "--etcd-servers=" + startEtcd(),
                         "--bind-address=127.0.0.1",
                         "--advertise-address=127.0.0.1",
@@ -75,12 +77,12 @@ final class ApiServer implements AutoCloseable {
     }
 
     private String startEtcd() throws IOException, InterruptedException {
-        int clients = ServerProcess.freePort();
+        int clients = FreePorts.next();
         String url = "http://127.0.0.1:" + clients;
-        String peers = "http://127.0.0.1:" + ServerProcess.freePort();
+        String peers = "http://127.0.0.1:" + FreePorts.next();
         List<String> command =
                 List.of(
-                        ServerProcess.program("etcd", "etcd").toString(),
+                        TestTools.program("etcd", "etcd").toString(),
                         "--unsafe-no-fsync",
                         "--listen-client-urls=" + url,
                         "--advertise-client-urls=" + url,

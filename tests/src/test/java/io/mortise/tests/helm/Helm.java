@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
-import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +30,7 @@ record Helm(Path directory) {
     /** Runs it, with these values as a file unless they are empty. */
     Outcome attempt(String values, String... words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
-        command.add(ServerProcess.program("helm", "kubernetes-helm").toString());
+        command.add(TestTools.program("helm", "kubernetes-helm").toString());
         command.addAll(List.of(words));
         if (!values.isEmpty()) {
             command.add("--values=" + Files.writeString(directory.resolve("values.yaml"), values));

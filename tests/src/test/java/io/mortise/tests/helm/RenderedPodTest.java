@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.rabbitmq.client.ConnectionFactory;
 
-import io.mortise.connector.testing.ServerProcess;
+import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.distribution.Shipped;
 
 import org.junit.jupiter.api.Test;
@@ -90,7 +90,7 @@ final class RenderedPodTest {
     private static String values() throws IOException {
         var free = new LinkedHashSet<Integer>();
         while (free.size() < 6) {
-            free.add(ServerProcess.freePort());
+            free.add(FreePorts.next());
         }
         return """
         bind: [127.0.0.1]

@@ -12,6 +12,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.login.QuickPasswords;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -79,6 +80,7 @@ class AccessTest {
     void start(@TempDir Path data) throws Exception {
         broker =
                 EmbeddedBroker.builder(data)
+                        .config(QuickPasswords.CONFIG)
                         .plugins("protocol-kafka", "storage-segment", "auth-builtin")
                         .users(UsersFile.read("users.yaml", USERS))
                         .start();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.admin.Administration;
+import io.mortise.tests.login.QuickPasswords;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
@@ -69,6 +70,7 @@ class AdminRightsTest {
         data = directory;
         broker =
                 EmbeddedBroker.builder(data)
+                        .config(QuickPasswords.CONFIG)
                         .plugins("protocol-kafka", "storage-segment", "auth-builtin")
                         .users(UsersFile.read("users.yaml", USERS))
                         .start();

@@ -7,17 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
 import io.mortise.tests.amqp.ForeignProgram;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,9 +90,9 @@ class ClientProgramsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void librdkafkaOfCondaForge(String protocol) throws Exception {
-        String python = ServerProcess.program("python", "python-confluent-kafka").toString();
+        String python = TestTools.program("python", "python-confluent-kafka").toString();
         copies(protocol, List.of(python, pythonCopy(), protocol, "group.protocol=" + protocol));
     }
 

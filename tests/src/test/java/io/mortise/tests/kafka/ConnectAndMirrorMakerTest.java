@@ -8,7 +8,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 
 import io.mortise.connector.testing.ApacheKafka;
 import io.mortise.connector.testing.ConnectorArchive;
-import io.mortise.connector.testing.ServerProcess;
+import io.mortise.spi.testing.FreePorts;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -21,9 +21,9 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.File;
@@ -45,7 +45,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Apache Kafka's own Connect workers and MirrorMaker 2, each in a process of its own. */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ConnectAndMirrorMakerTest {
     private static final String WORKER =
@@ -124,7 +124,7 @@ class ConnectAndMirrorMakerTest {
     void aSourceWritesEachLineOnceThoughItsWorkerIsKilledAndAnotherTakesOver() throws Exception {
         List<String> lines = numbered("line ", 60_000);
         Files.write(folder.resolve("in.txt"), lines.subList(0, 50_000));
-        int first = ServerProcess.freePort();
+        int first = FreePorts.next();
         Process killed = worker(first);
         await(() -> rest(first, "PUT", "source/config", SOURCE).contains("\"tasks\""));
         try (var consumer =
@@ -137,7 +137,7 @@ class ConnectAndMirrorMakerTest {
         Files.write(folder.resolve("in.txt"), lines.subList(50_000, 60_000), APPEND);
         Path out = Files.write(folder.resolve("out.txt"), List.of());
 
-        int second = ServerProcess.freePort();
+        int second = FreePorts.next();
         worker(second);
         await(() -> rest(second, "PUT", "sink/config", SINK).contains("\"tasks\""));
         await(() -> Files.readString(out).endsWith(lines.getLast() + "\n"));

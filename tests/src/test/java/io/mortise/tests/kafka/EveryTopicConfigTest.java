@@ -49,7 +49,12 @@ import java.util.concurrent.TimeUnit;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EveryTopicConfigTest {
     private static final long HOUR = TimeUnit.HOURS.toMillis(1);
-    private static final Map<String, String> COMPACTED = Map.of("cleanup.policy", "compact");
+
+    /** With the default ratio, a record that arrives just after a compaction would stay. */
+    private static final Map<String, String> EAGER = Map.of("min.cleanable.dirty.ratio", "0.01");
+
+    private static final Map<String, String> COMPACTED =
+            Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0.01");
 
     /** With a value other than the default. */
     private static final Map<String, String> WITHOUT_EFFECT =
@@ -205,6 +210,9 @@ class EveryTopicConfigTest {
                 topic -> {
                     send(topic, 0, "large", "x".repeat(2_000));
                     repeat(2, topic, "v");
+                    // Not earlier: after a compaction between these records, too little would be
+                    // dirty.
+                    walk.set(topic, "cleanup.policy", "compact");
                     await(() -> count(topic), 2);
                     repeat(1, topic, "v");
                 };
@@ -214,10 +222,10 @@ class EveryTopicConfigTest {
                     send(topic, 0, "k", null);
                     send(topic, 0, "other", "v");
                 };
-        effect("cleanup.policy", "compact", Map.of(), thrice, this::count, 1, 3);
+        effect("cleanup.policy", "compact", EAGER, thrice, this::count, 1, 3);
         effect("min.compaction.lag.ms", "3600000", COMPACTED, thrice, this::count, 3, 1);
-        effect("min.cleanable.dirty.ratio", "0.01", COMPACTED, littleBehindMuch, this::count, 2, 3);
-        effect("max.compaction.lag.ms", "1", COMPACTED, littleBehindMuch, this::count, 2, 3);
+        effect("min.cleanable.dirty.ratio", "0.01", Map.of(), littleBehindMuch, this::count, 2, 3);
+        effect("max.compaction.lag.ms", "1", Map.of(), littleBehindMuch, this::count, 2, 3);
         effect("delete.retention.ms", "1", COMPACTED, tombstone, this::count, 1, 2);
     }
 

@@ -8,6 +8,7 @@ import static io.mortise.tests.kafka.TransactionClients.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.testing.FreePorts;
 
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -18,16 +19,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,9 +81,7 @@ class ExactlyOnceKillTest {
     void start(@TempDir Path directory, @TempDir Path ofCompaction) throws Exception {
         compaction = new CompactionRun(ofCompaction);
         home = directory;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = FreePorts.next();
         startBroker();
         clients =
                 new TransactionClients(
@@ -210,7 +207,7 @@ class ExactlyOnceKillTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void aTopicWithADelayGetsEachRecordOnceAndInOrder() throws Exception {
         var topic =
                 new NewTopic("later", 1, (short) 1).configs(Map.of("delivery.delay.ms", "2000"));

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
+import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.amqp.ForeignProgram;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -18,10 +20,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.Struct;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -55,17 +57,17 @@ class SchemaRegistryTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void confluentsSerializersExchangeRecordsWithSchemasOfApicurioRegistry(@TempDir Path folder)
             throws Exception {
         Stream.of("confluent_kafka", "avro", "jsonschema", "requests")
                 .forEach(ForeignProgram::needPython);
-        int port = ServerProcess.freePort();
+        int port = FreePorts.next();
         List<String> registry =
                 List.of(
                         "env",
                         "JAVA=" + Path.of(System.getProperty("java.home"), "bin/java"),
-                        ServerProcess.program("apicurio-registry", "apicurio-registry").toString(),
+                        TestTools.program("apicurio-registry", "apicurio-registry").toString(),
                         "-Dquarkus.oidc.tenant-enabled=false",
                         "-Dquarkus.http.host=127.0.0.1",
                         "-Dquarkus.http.port=" + port);

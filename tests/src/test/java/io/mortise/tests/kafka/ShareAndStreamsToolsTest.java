@@ -26,10 +26,10 @@ import org.apache.kafka.tools.consumer.group.ShareGroupCommand;
 import org.apache.kafka.tools.streams.StreamsGroupCommand;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -103,7 +103,7 @@ class ShareAndStreamsToolsTest {
 
     /** Deep, because members wait for heartbeats of 5 s. */
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void aBrokerAndAGroupWithoutSettingsServeTheConsoleConsumer(@TempDir Path data)
             throws Exception {
         try (var plain = new KafkaBroker(data);

@@ -8,6 +8,7 @@ import static io.mortise.tests.kafka.ShareClients.settle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.testing.FreePorts;
 
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.junit.jupiter.api.Test;
@@ -15,8 +16,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +27,7 @@ class ShareGroupKillTest {
 
     @Test
     void acknowledgementsAndDeliveryCountsAreKept() throws Exception {
-        int port;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.next();
         JavaProcess broker = start(port, "first.log");
         try (var clients = new ShareClients(port)) {
             clients.prepare("jobs", 1);

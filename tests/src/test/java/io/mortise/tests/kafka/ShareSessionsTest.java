@@ -12,6 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.admin.Administration;
+import io.mortise.tests.login.QuickPasswords;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
@@ -75,7 +76,7 @@ class ShareSessionsTest {
         String limits = "    group.share.max.size: 4\n    group.share.max.share.sessions: 4\n";
         broker =
                 EmbeddedBroker.builder(data)
-                        .config(ShareClients.CONFIG + limits)
+                        .config(ShareClients.CONFIG + limits + "  " + QuickPasswords.SETTING)
                         .plugins("storage-segment", "protocol-kafka", "auth-builtin")
                         .users(UsersFile.read("users.yaml", RULES))
                         .start();

@@ -17,6 +17,7 @@ import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
+import io.mortise.tests.login.QuickPasswords;
 import io.netty.buffer.Unpooled;
 
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
@@ -81,6 +82,7 @@ class TransactionToolTest {
     void start(@TempDir Path home) throws Exception {
         broker =
                 EmbeddedBroker.builder(home.resolve("data"))
+                        .config(QuickPasswords.CONFIG)
                         .plugins("protocol-kafka", "storage-segment", "auth-builtin")
                         .users(UsersFile.read("users.yaml", USERS))
                         .start();

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
+import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.distribution.Shipped;
 import io.netty.util.ResourceLeakDetector;
 
@@ -34,7 +35,7 @@ class ListenerLifeTest {
 
     @Test
     void surviveUpgradeStopAndStart() throws Exception {
-        int own = Programs.freePort();
+        int own = FreePorts.next();
         ResourceLeakDetector.Level level = ResourceLeakDetector.getLevel();
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED); // it holds classes
         try (EmbeddedBroker broker =
@@ -112,7 +113,7 @@ class ListenerLifeTest {
                 one: {protocol: mqtt, port: %1$d, bind: 127.0.0.1, websocket: true},
                 two: {protocol: mqtt, port: %1$d, bind: 127.0.0.2, websocket: true}
                 """
-                        .formatted(Programs.freePort());
+                        .formatted(FreePorts.next());
         builder(listeners).check();
         try (EmbeddedBroker broker = builder(listeners).start()) {
             assertThat(broker.port("two")).isEqualTo(broker.port("one"));

@@ -6,22 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.connector.testing.TestTools;
+
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
-/** Programs that .ci/run installs. */
+/** Runs the programs that {@code ./mortise test} installs. */
 final class Programs {
-    private static final AtomicInteger NEXT_PORT =
-            new AtomicInteger(20_000 + (int) (ProcessHandle.current().pid() % 400) * 25);
-
     private Programs() {}
 
     record Result(int exit, String output) {}
@@ -55,27 +48,8 @@ final class Programs {
         children.forEach(ProcessHandle::destroyForcibly);
     }
 
-    /** Below the ports that the system hands out, so that nobody gets it before it is used. */
-    static int freePort() throws IOException {
-        while (true) {
-            int port = NEXT_PORT.getAndIncrement();
-            try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return port;
-            } catch (BindException taken) {
-                // the next one
-            }
-        }
-    }
-
     private static ProcessBuilder builder(Path folder, String program, List<String> arguments) {
-        Path found =
-                Stream.of((System.getenv("PATH") + ":/usr/sbin").split(":"))
-                        .map(directory -> Path.of(directory, program))
-                        .filter(Files::isExecutable)
-                        .findFirst()
-                        .orElseThrow(
-                                () -> new AssertionError(program + " is missing: see .ci/run"));
-        List<String> command = new ArrayList<>(List.of(found.toString()));
+        List<String> command = new ArrayList<>(List.of(TestTools.program(program).toString()));
         command.addAll(arguments);
         return new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
     }

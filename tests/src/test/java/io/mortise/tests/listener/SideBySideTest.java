@@ -14,6 +14,7 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.ConfigDirectory;
+import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.mqtt.LeakWatch;
 import io.mortise.tests.smoke.LogLines;
 
@@ -95,8 +96,8 @@ class SideBySideTest {
         certificates.issue("server", Certificates.EC, 1);
         certificates.issue("device", Certificates.EC, 1);
         trusting = certificates.trusting();
-        int kafka = Programs.freePort();
-        FRONTS.put("kafka", Programs.freePort());
+        int kafka = FreePorts.next();
+        FRONTS.put("kafka", FreePorts.next());
         Files.writeString(
                 folder.resolve("mortise.yaml"), CONFIG.formatted(kafka, FRONTS.get("kafka")));
         Files.writeString(
@@ -162,7 +163,7 @@ class SideBySideTest {
     }
 
     private static String front(String name, int port, String options) throws Exception {
-        FRONTS.putIfAbsent(name, Programs.freePort());
+        FRONTS.putIfAbsent(name, FreePorts.next());
         return """
         listen %s
           bind 127.0.0.1:%d

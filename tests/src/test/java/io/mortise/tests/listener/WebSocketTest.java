@@ -17,6 +17,7 @@ import com.sun.net.httpserver.HttpServer;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.admin.Administration.Caller;
+import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.mqtt.LeakWatch;
 
 import org.junit.jupiter.api.AfterAll;
@@ -66,7 +67,7 @@ class WebSocketTest {
                         .getPublicKey()
                         .getEncoded();
         leaks = new LeakWatch();
-        int shared = Programs.freePort();
+        int shared = FreePorts.next();
         broker =
                 EmbeddedBroker.builder(folder.resolve("data"))
                         .home(folder)

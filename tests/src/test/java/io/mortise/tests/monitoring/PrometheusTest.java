@@ -12,9 +12,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -81,7 +83,7 @@ class PrometheusTest {
                   auth-builtin: {iterations: 10000}
                   protocol-kafka: {group.initial.rebalance.delay.ms: 0}
                 """
-                        .formatted(ServerProcess.freePort());
+                        .formatted(FreePorts.next());
         broker =
                 new WatchedBroker(
                         EmbeddedBroker.builder(home.resolve("data"))
@@ -123,13 +125,13 @@ class PrometheusTest {
         Files.writeString(folder.resolve("prometheus.yml"), config);
         Files.writeString(folder.resolve("password"), "secret\n");
         Files.copy(SHIPPED.resolve("alerts.yml"), folder.resolve("alerts.yml"));
-        prometheusPort = ServerProcess.freePort();
+        prometheusPort = FreePorts.next();
         prometheus =
                 ServerProcess.start(
                         folder,
                         prometheusPort,
                         List.of(
-                                ServerProcess.program("prometheus", "prometheus").toString(),
+                                TestTools.program("prometheus", "prometheus").toString(),
                                 "--config.file=prometheus.yml",
                                 "--storage.tsdb.path=tsdb",
                                 "--web.listen-address=127.0.0.1:" + prometheusPort));

@@ -7,9 +7,11 @@ import static io.mortise.tests.monitoring.Command.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,7 +73,7 @@ class SysTopicsTest {
         Files.writeString(
                 folder.resolve("conf"),
                 "listener " + port + " 127.0.0.1\nallow_anonymous true\nsys_interval 1\n" + more);
-        String program = ServerProcess.program("mosquitto", "mosquitto").toString();
+        String program = TestTools.program("mosquitto", "mosquitto").toString();
         return ServerProcess.start(folder, port, List.of(program, "-c", "conf"));
     }
 
@@ -116,7 +118,7 @@ class SysTopicsTest {
 
     @Test
     void namesFormatsAndCountsAreThoseOfMosquitto(@TempDir Path folder) throws Exception {
-        int port = ServerProcess.freePort();
+        int port = FreePorts.next();
         try (var _ = mosquitto(folder, port, "");
                 var fresh = new WatchedBroker(builder(folder.resolve("data")).start());
                 var _ =
@@ -248,7 +250,7 @@ class SysTopicsTest {
                                 + "-v -t '$SYS/broker/connection/+/state' -t"
                                 + " '$SYS/broker/version'")) {
             Await.until("it is subscribed", () -> !watcher.lines().isEmpty());
-            try (var edge = mosquitto(folder, ServerProcess.freePort(), bridge)) {
+            try (var edge = mosquitto(folder, FreePorts.next(), bridge)) {
                 Await.until(
                         "it is there",
                         () -> watcher.lines().contains(SYS + "connection/edge/state 1"));

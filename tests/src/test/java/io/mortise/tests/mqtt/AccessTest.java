@@ -36,6 +36,7 @@ import io.mortise.protocol.mqtt.codec.Properties;
 import io.mortise.protocol.mqtt.codec.ProtocolVersion;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.spi.admin.Administration;
+import io.mortise.tests.login.QuickPasswords;
 import io.mortise.tests.mqtt.Clients.Inbox;
 
 import org.junit.jupiter.api.AfterAll;
@@ -82,6 +83,7 @@ class AccessTest {
     void start(@TempDir Path data) throws Exception {
         broker =
                 EmbeddedBroker.builder(data)
+                        .config(QuickPasswords.CONFIG)
                         .plugins("protocol-mqtt", "storage-segment", "auth-builtin")
                         .users(users())
                         .start();

@@ -18,6 +18,7 @@ import io.mortise.protocol.mqtt.codec.PacketType;
 import io.mortise.protocol.mqtt.codec.Ping;
 import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
+import io.mortise.spi.testing.FreePorts;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -44,8 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -80,7 +79,7 @@ class MetadataAwayTest {
     @BeforeEach
     void start() throws Exception {
         for (int id = 0; id < 3; id++) {
-            peers.add(new RatisSettings.Peer(id, "127.0.0.1", freePort()));
+            peers.add(new RatisSettings.Peer(id, "127.0.0.1", FreePorts.next()));
         }
         CompletableFuture<Void> second = join(1);
         CompletableFuture<Void> third = join(2);
@@ -348,11 +347,5 @@ class MetadataAwayTest {
 
     private Map<String, Object> config() {
         return new HashMap<>(Map.of("bootstrap.servers", broker.kafkaBootstrap()));
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * files; a local repository of its own, so that nothing is found that was not deployed.
  */
 final class Stranger {
-    private static final long TIMEOUT_SECONDS = 300;
+    private static final long TIMEOUT_SECONDS = 900;
     private static final String ARCHETYPE_PLUGIN =
             "org.apache.maven.plugins:maven-archetype-plugin:3.4.1:generate";
 
@@ -26,6 +26,7 @@ final class Stranger {
     private final Path root = Path.of(System.getProperty("mortise.root"));
     private final String version = System.getProperty("mortise.version");
     private final List<String> settings;
+    private final List<String> projects = new ArrayList<>();
 
     Stranger(Path folder) throws Exception {
         this.folder = folder;
@@ -51,8 +52,8 @@ final class Stranger {
         return Path.of(Objects.requireNonNull(Stranger.class.getResource(name)).toURI()).toString();
     }
 
-    /** A new project of that kind, built and tested by its own tests. */
-    Path plugin(String kind, String artifactId) throws Exception {
+    /** Generates a project of that kind, and returns where {@link #build} will put its jar. */
+    Path generate(String kind, String artifactId) throws Exception {
         maven(
                 folder,
                 ARCHETYPE_PLUGIN,
@@ -66,8 +67,35 @@ final class Stranger {
         Path project = folder.resolve(artifactId);
         assertThat(project.resolve("kinds")).doesNotExist();
         assertThat(project.resolve("README.md")).content().contains(artifactId);
-        maven(project, "verify");
+        projects.add(artifactId);
         return project.resolve("target/" + artifactId + "-1.0.0.jar");
+    }
+
+    /** Builds and tests all generated projects in one Maven process. */
+    void build() throws Exception {
+        Files.writeString(
+                folder.resolve("pom.xml"),
+                """
+                <project>
+                    <modelVersion>4.0.0</modelVersion>
+                    <groupId>com.example</groupId>
+                    <artifactId>all</artifactId>
+                    <version>1</version>
+                    <packaging>pom</packaging>
+                    <modules><module>%s</module></modules>
+                </project>
+                """
+                        .formatted(String.join("</module><module>", projects)));
+        if (Boolean.getBoolean("mortise.deep")) {
+            maven(folder, "verify");
+        } else {
+            // The storage plugin is a copy of the reference engine, which passes the kit in spi.
+            maven(
+                    folder,
+                    "verify",
+                    "-Dtest=*Test,!ReferenceEngineTest",
+                    "-Dmortise.test.moduleOptions=-XX:TieredStopAtLevel=1");
+        }
     }
 
     private void maven(Path directory, String... words) throws Exception {
@@ -76,7 +104,8 @@ final class Stranger {
         Collections.addAll(command, words);
         Path output = Files.createTempFile(folder, "maven", ".log");
         var builder = new ProcessBuilder(command).directory(directory.toFile());
-        builder.environment().put("MAVEN_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1");
+        builder.environment()
+                .put("MAVEN_OPTS", "-Xmx384m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         builder.redirectErrorStream(true).redirectOutput(output.toFile());
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
         Process process = builder.start();

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Each kind of plugin as the archetype makes it, built outside of this tree against deployed
@@ -28,15 +29,21 @@ class StrangersPluginsTest {
     @Test
     void areMadeFromTheArchetypeAndInstalledHot() throws Exception {
         var stranger = new Stranger(Files.createDirectory(folder.resolve("outside")));
+        List<Path> jars =
+                List.of(
+                        stranger.generate("auth", "my-keys"),
+                        stranger.generate("connector", "my-files"),
+                        stranger.generate("protocol", "my-lines"),
+                        stranger.generate("storage", "my-storage"));
+        stranger.build();
         try (EmbeddedBroker broker =
                 EmbeddedBroker.builder(folder.resolve("data"))
                         .bundles(Shipped.home().resolve("plugins"))
                         .start()) {
-            install(broker, stranger.plugin("auth", "my-keys"));
-            install(broker, stranger.plugin("connector", "my-files"));
-            install(broker, stranger.plugin("protocol", "my-lines"));
+            for (Path jar : jars) {
+                install(broker, jar);
+            }
             assertThat(broker.port("my-lines")).isPositive();
-            install(broker, stranger.plugin("storage", "my-storage"));
             StoredTopic.check(broker, "my-storage");
         }
     }

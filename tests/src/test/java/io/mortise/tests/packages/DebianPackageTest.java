@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,7 +94,7 @@ final class DebianPackageTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void anUpgradeKeepsConfigurationAndData() throws Exception {
         guest.run(manual.getFirst());
         guest.run(
@@ -126,7 +126,7 @@ final class DebianPackageTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void whatRootDoesBelongsToTheService() throws Exception {
         guest.run(manual.getFirst());
         Command broker = guest.start(Guest.ROOT, "cd /root; exec mortise start");
@@ -157,7 +157,7 @@ final class DebianPackageTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void lintianFindsNothing() throws Exception {
         // The tests build it without compression.
         Command.shell(

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * The bundle for Maven Central: of a few modules, in a copy of the tree that is given a release's
  * version.
  */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 final class MavenArtifactsTest {
     @Test
     void everyArtifactHasSourcesJavadocChecksumsAndASignature(@TempDir Path folder)

@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The packages, built once for all tests: the tar and the Debian package, in a deep run the images
- * too. {@code -Dmortise.packages=DIR} names a folder of finished ones instead.
+ * The packages, built once for all tests: the two archives and the Debian package, in a deep run
+ * the images too. {@code -Dmortise.packages=DIR} names a folder of finished ones instead.
  */
 final class Packages {
     static final Path ROOT = Path.of(System.getProperty("mortise.root"));
@@ -59,8 +59,8 @@ final class Packages {
                 ROOT.resolve("distribution/packages/build"),
                 out,
                 Boolean.getBoolean("mortise.deep")
-                        ? "tar portable deb image slim chart"
-                        : "tar deb",
+                        ? "tar core portable deb image slim chart"
+                        : "tar core deb",
                 scratch());
         return out;
     }

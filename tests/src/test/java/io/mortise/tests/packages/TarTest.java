@@ -3,21 +3,30 @@
 package io.mortise.tests.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.tests.process.BrokerProcess;
+
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReference;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
@@ -49,7 +58,73 @@ final class TarTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    void theCoreArchiveServesClientsWithoutTheOptionalConnectors(@TempDir Path folder)
+            throws Exception {
+        Path archive = Packages.folder().resolve(HOME + "-core-linux.tar.gz");
+        Command.shell("tar -C \"$1\" -xf \"$2\"", folder, archive);
+        Path home = folder.resolve(HOME);
+        assertThat(home.resolve("connectors")).doesNotExist();
+        assertThat(home.resolve("licenses/MIT.txt")).isNotEmptyFile();
+        assertThat(Files.size(archive)).isLessThan(100_000_000);
+
+        try (var broker = new BrokerProcess(home, folder, "").start()) {
+            // The broker decompresses each batch, so this loads the native libraries that were
+            // kept.
+            for (String codec : List.of("zstd", "lz4", "snappy")) {
+                Command.shell(
+                        "seq 1000 | sed s/.*/compressible/ | kcat -P -b $1 -t words -z $2",
+                        broker.bootstrap(),
+                        codec);
+            }
+            assertThat(Command.shell("kcat -C -q -e -b $1 -t words", broker.bootstrap()).lines())
+                    .hasSize(3_000)
+                    .containsOnly("compressible");
+            assertThatThrownBy(() -> broker.launcher("plugin", "install", "connector-redis"))
+                    .hasMessageContaining("installed without the optional connectors");
+        }
+    }
+
+    @Test
+    void nativeLibrariesAreForTheSupportedPlatformsOnly(@TempDir Path folder) throws Exception {
+        Path archive = Packages.namedIn(Packages.manual("Archive").getFirst());
+        Command.shell(
+                "tar -C \"$1\" -xf \"$2\" --exclude=runtime --wildcards '*.jar'", folder, archive);
+        Set<String> platforms = new TreeSet<>();
+        for (String jar : Command.shell("find \"$1\" -name '*.jar'", folder).split("\n")) {
+            findPlatforms(Path.of(jar), platforms);
+        }
+
+        assertThat(platforms).containsExactly("Linux aarch64", "Linux x86_64");
+    }
+
+    /** Reads the platform from each native library's header rather than from its name. */
+    private static void findPlatforms(Path jar, Set<String> platforms) throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(jar);
+                Stream<Path> entries = Files.walk(zip.getPath("/"))) {
+            for (Path entry : entries.toList()) {
+                if (entry.toString().endsWith(".jar")) {
+                    findPlatforms(entry, platforms);
+                } else if (entry.toString().matches(".*\\.(so|a|dll|dylib|jnilib)")) {
+                    try (InputStream library = Files.newInputStream(entry)) {
+                        platforms.add(platform(entry, library.readNBytes(20)));
+                    }
+                }
+            }
+        }
+    }
+
+    /** An ELF header has the operating system at byte 7 and the processor at byte 18. */
+    private static String platform(Path library, byte[] header) {
+        boolean linux = header[1] == 'E' && (header[7] == 0 || header[7] == 3);
+        return switch (linux ? Byte.toUnsignedInt(header[18]) : 0) {
+            case 62 -> "Linux x86_64";
+            case 183 -> "Linux aarch64";
+            default -> library.toString();
+        };
+    }
+
+    @Test
+    @Tag("deep")
     void theChartIsPackedAsHelmPacksIt() throws Exception {
         Path chart = Packages.folder().resolve("mortise-chart-" + Packages.VERSION + ".tgz");
 
@@ -66,7 +141,7 @@ final class TarTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void theRunTimeHasEveryModuleThatABundleNames(@TempDir Path folder) throws Exception {
         String tar = Packages.manual("Archive").getFirst();
         Command.shell("tar -C \"$1\" -xf \"$2\"", folder, Packages.namedIn(tar));
@@ -80,7 +155,9 @@ final class TarTest {
                         .filter(export -> !export.isQualified())
                         .map(export -> export.source().replace('.', '/') + "/")
                         .toList();
-        assertThat(leftOut).contains("jdk/jshell/");
+        if (!linked.contains("jdk.compiler@")) { // A JDK that cannot link is copied whole.
+            assertThat(leftOut).contains("jdk/jshell/");
+        }
 
         List<String> uses = new ArrayList<>();
         for (String jar :
@@ -114,7 +191,7 @@ final class TarTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void thePortableArchiveRunsOnAJdkOfTheMachine(@TempDir Path folder) throws Exception {
         Command.shell(
                 "tar -C \"$1\" -xf \"$2\"", folder, Packages.folder().resolve(HOME + ".tar.gz"));

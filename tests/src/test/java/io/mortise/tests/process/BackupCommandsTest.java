@@ -34,13 +34,13 @@ class BackupCommandsTest {
         try (BrokerProcess broker =
                 new BrokerProcess(Files.createDirectory(folder.resolve("first"))).start()) {
             produce(broker, "kept");
-            assertThat(broker.command("backup", "create", file))
+            assertThat(broker.launcher("backup", "create", file))
                     .startsWith("backup " + file + ": ")
                     .contains(" logs, ");
-            assertThat(broker.command("backup", "verify", file)).contains(file);
+            assertThat(broker.launcher("backup", "verify", file)).contains(file);
             assertThatThrownBy(
                             () ->
-                                    broker.command(
+                                    broker.launcher(
                                             "backup",
                                             "restore",
                                             file,
@@ -49,10 +49,10 @@ class BackupCommandsTest {
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(broker.data().toString());
             var second = new BrokerProcess(restored);
-            broker.command("backup", "restore", file, "--data", second.data().toString());
+            broker.launcher("backup", "restore", file, "--data", second.data().toString());
             try (second) {
                 second.start();
-                assertThat(second.command("topic", "list")).contains("kept");
+                assertThat(second.launcher("topic", "list")).contains("kept");
                 assertThat(KafkaRead.all(second.bootstrap(), "kept")).hasSize(RECORDS);
             }
         }
@@ -62,10 +62,10 @@ class BackupCommandsTest {
     void whatIsNoBackupIsRefused() throws Exception {
         var broker = new BrokerProcess(folder);
         Path file = Files.writeString(folder.resolve("no.backup"), "not one");
-        assertThatThrownBy(() -> broker.command("backup", "verify", file.toString()))
+        assertThatThrownBy(() -> broker.launcher("backup", "verify", file.toString()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no.backup");
-        assertThatThrownBy(() -> broker.command("backup", "restore", file.toString()))
+        assertThatThrownBy(() -> broker.launcher("backup", "restore", file.toString()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no.backup");
         assertThat(broker.data().resolve("metadata")).doesNotExist();

@@ -5,9 +5,12 @@ package io.mortise.tests.process;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.mortise.cli.Main;
+import io.mortise.spi.testing.FreePorts;
+
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,11 +18,13 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /**
  * The packaged broker, started by its own script in a process of its own on free ports, to be
@@ -60,19 +65,18 @@ public final class BrokerProcess implements AutoCloseable {
 
     /** The broker of the distribution in {@code home}. */
     @SuppressWarnings("NullAway.Init")
-    BrokerProcess(Path home, Path directory, String moreConfig) throws IOException {
+    public BrokerProcess(Path home, Path directory, String moreConfig) throws IOException {
         this.directory = directory;
         this.moreConfig = moreConfig;
         this.home = home;
-        List<Integer> ports = freePorts(8);
-        this.mqttPort = ports.get(0);
-        this.kafkaPort = ports.get(1);
-        this.adminPort = ports.get(2);
-        this.amqpPort = ports.get(3);
-        this.managementPort = ports.get(4);
-        this.prometheusPort = ports.get(5);
-        this.rocketMqPort = ports.get(6);
-        this.grpcPort = ports.get(7);
+        this.mqttPort = FreePorts.next();
+        this.kafkaPort = FreePorts.next();
+        this.adminPort = FreePorts.next();
+        this.amqpPort = FreePorts.next();
+        this.managementPort = FreePorts.next();
+        this.prometheusPort = FreePorts.next();
+        this.rocketMqPort = FreePorts.next();
+        this.grpcPort = FreePorts.next();
         writeConfig();
     }
 
@@ -86,21 +90,21 @@ public final class BrokerProcess implements AutoCloseable {
         return built;
     }
 
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<Integer> ports = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                sockets.add(socket);
-                ports.add(socket.getLocalPort());
-            }
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
+    /** Copies the distribution without its AOT cache and its optional connectors. */
+    static Path copyWithoutCache(Path copy) throws IOException {
+        Path built = distribution();
+        for (String part : List.of("bin", "conf", "lib/cli", "lib/kernel", "plugins")) {
+            Path folder = Files.createDirectories(copy.resolve(part));
+            try (Stream<Path> files = Files.list(built.resolve(part))) {
+                for (Path file : files.toList()) {
+                    Files.copy(
+                            file,
+                            folder.resolve(file.getFileName()),
+                            StandardCopyOption.COPY_ATTRIBUTES);
+                }
             }
         }
-        return ports;
+        return copy;
     }
 
     private void writeConfig() throws IOException {
@@ -181,7 +185,15 @@ public final class BrokerProcess implements AutoCloseable {
         words.addAll(List.of("--data", data().toString()));
         ProcessBuilder builder = new ProcessBuilder(words);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("MORTISE_AOT", "off");
+        if (home.equals(distribution())) {
+            SharedAotCache.ensure(home);
+        } else {
+            builder.environment().put("MORTISE_AOT", "off");
+        }
+        if (!Boolean.getBoolean("mortise.deep")) {
+            // The broker does not live long enough to gain from the optimizing compiler.
+            builder.environment().put("MORTISE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        }
         return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 
@@ -248,12 +260,30 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     /**
-     * Runs the command line as a user does.
+     * Runs a command against this broker inside this JVM, which is much faster than {@link
+     * #launcher}.
      *
      * @return what it printed
-     * @throws IOException if it failed, with what it said
+     * @throws IOException if it failed, with its message
      */
-    public String command(String... words) throws IOException, InterruptedException {
+    public String command(String... words) throws IOException {
+        List<String> whole = new ArrayList<>(List.of(words));
+        whole.addAll(List.of("--data", data().toString()));
+        var printed = new StringWriter();
+        var writer = new PrintWriter(printed, true);
+        if (Main.run(writer, writer, whole.toArray(String[]::new)) != 0) {
+            throw new IOException(String.join(" ", words) + ": " + printed);
+        }
+        return printed.toString();
+    }
+
+    /**
+     * Runs {@code bin/mortise} as a user does.
+     *
+     * @return what it printed
+     * @throws IOException if it failed, with its message
+     */
+    public String launcher(String... words) throws IOException, InterruptedException {
         List<String> whole = new ArrayList<>(List.of(home.resolve("bin/mortise").toString()));
         whole.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(whole).redirectErrorStream(true);

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.mortise.connector.jdbc.PostgresServer;
 import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.connector.testing.MySqlServer;
-import io.mortise.connector.testing.ServerProcess;
+import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.process.TableChanges.Change;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -20,8 +20,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -50,7 +50,7 @@ import java.util.stream.LongStream;
  * Acceptance: from PostgreSQL through Debezium's published connector in the Connect host, a topic
  * and connector-jdbc to MySQL, in the packaged broker. Triggers in MySQL note every write.
  */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 class ChangeCaptureTest {
     private static final int ROWS = 100_000;
     private static final int KILLS = 10;
@@ -81,8 +81,7 @@ class ChangeCaptureTest {
         createTarget();
         broker =
                 new BrokerProcess(
-                        directory,
-                        "  kafka-connect:\n    port: " + ServerProcess.freePort() + "\n");
+                        directory, "  kafka-connect:\n    port: " + FreePorts.next() + "\n");
         broker.start();
         install();
         createConnectors();

@@ -6,6 +6,7 @@ package io.mortise.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.connector.jdbc.PostgresServer;
+import io.mortise.spi.testing.Await;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -27,7 +29,6 @@ import java.util.concurrent.TimeUnit;
  */
 class ConnectorKillTest {
     private static final int ROWS = 20_000;
-    private static final long AWAY_SECONDS = 10;
     private static final long DEADLINE_SECONDS = 180;
 
     @Test
@@ -53,15 +54,22 @@ class ConnectorKillTest {
             awaitRows(postgres, ROWS / 2);
             postgres.stop();
             produce(broker, ROWS / 2, ROWS);
-            TimeUnit.SECONDS.sleep(AWAY_SECONDS);
-            assertThat(broker.command("connector", "status", "orders")).contains("RETRYING");
+            Await.until("the connector retries", () -> status(broker).contains("RETRYING"));
             postgres.start();
             awaitRows(postgres, ROWS);
             assertThat(
                             postgres.rows(
                                     "SELECT count(*), count(DISTINCT id), sum(amount) FROM orders"))
                     .containsExactly(ROWS + "|" + ROWS + "|" + (long) ROWS * (ROWS - 1) / 2);
-            assertThat(broker.command("connector", "status", "orders")).contains("RUNNING");
+            assertThat(status(broker)).contains("RUNNING");
+        }
+    }
+
+    private static String status(BrokerProcess broker) {
+        try {
+            return broker.command("connector", "status", "orders");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.connector.testing.TestTools;
+
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.junit.jupiter.api.AfterAll;
@@ -33,7 +35,7 @@ class FiveMinutesTest {
 
     @BeforeAll
     static void start() throws Exception {
-        Tool.need("mosquitto_pub", "mosquitto_sub", "kcat");
+        TestTools.require("mosquitto_pub", "mosquitto_sub", "kcat");
         broker = new BrokerProcess(directory).start();
     }
 
@@ -117,7 +119,7 @@ class FiveMinutesTest {
     @Test
     void topicsAreCreatedListedDescribedAndDeleted() throws Exception {
         assertThat(
-                        broker.command(
+                        broker.launcher(
                                 "topic",
                                 "create",
                                 "readings",
@@ -126,15 +128,15 @@ class FiveMinutesTest {
                                 "--config",
                                 "durability=OS"))
                 .isEqualTo("topic 'readings' is created with 8 partitions, durability OS\n");
-        assertThat(broker.command("topic", "list"))
+        assertThat(broker.launcher("topic", "list"))
                 .containsPattern("(?m)^readings +8 +OS +durability=OS");
-        assertThat(broker.command("topic", "describe", "readings"))
+        assertThat(broker.launcher("topic", "describe", "readings"))
                 .containsPattern("(?m)^ *durability +OS +topic");
         assertThat(Tool.run(broker, "kcat -L -b localhost:9092 -t readings"))
                 .anyMatch(line -> line.contains("topic \"readings\" with 8 partitions"));
-        broker.command("topic", "delete", "readings");
-        assertThat(broker.command("topic", "list")).doesNotContain("readings");
-        assertThatThrownBy(() -> broker.command("topic", "describe", "readings"))
+        broker.launcher("topic", "delete", "readings");
+        assertThat(broker.launcher("topic", "list")).doesNotContain("readings");
+        assertThatThrownBy(() -> broker.launcher("topic", "describe", "readings"))
                 .hasMessageEndingWith("mortise: there is no topic 'readings'\n");
     }
 

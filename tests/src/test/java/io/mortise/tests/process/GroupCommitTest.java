@@ -11,6 +11,8 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 
+import io.mortise.connector.testing.TestTools;
+
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,7 +43,7 @@ class GroupCommitTest {
 
     @BeforeAll
     static void needsStrace() {
-        Tool.need("strace");
+        TestTools.require("strace");
     }
 
     @Test

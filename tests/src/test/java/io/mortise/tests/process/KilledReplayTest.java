@@ -10,9 +10,9 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * A broker killed in the middle of a replay: every dead letter is back, or still waits, or both.
  */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 @Timeout(600)
 class KilledReplayTest {
     private static final int LETTERS = 30_000;

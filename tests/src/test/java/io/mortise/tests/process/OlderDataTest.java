@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.connector.testing.TestTools;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
@@ -71,7 +73,7 @@ class OlderDataTest {
 
     @BeforeAll
     static void tools() {
-        Tool.need("mosquitto_pub", "mosquitto_sub");
+        TestTools.require("mosquitto_pub", "mosquitto_sub");
     }
 
     static Stream<String> releases() throws IOException {

@@ -5,6 +5,7 @@ package io.mortise.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.connector.testing.TestTools;
 import io.mortise.tests.distribution.Shipped;
 import io.mortise.tests.plugin.MqttLoad;
 
@@ -27,7 +28,7 @@ class PluginCommandsTest {
 
     @Test
     void pluginsComeAndGoBesideTheTraffic(@TempDir Path directory) throws Exception {
-        Tool.need("kcat");
+        TestTools.require("kcat");
         try (BrokerProcess broker = new BrokerProcess(directory).start();
                 MqttLoad load = new MqttLoad(broker.mqttPort())) {
             assertThat(broker.command("plugin", "list"))
@@ -57,13 +58,13 @@ class PluginCommandsTest {
         broker.command("plugin", "start", "protocol-kafka");
         assertThat(Tool.run(broker, CONSUME)).containsExactly("one");
 
-        assertThat(broker.command("plugin", "upgrade", jar))
+        assertThat(broker.launcher("plugin", "upgrade", jar))
                 .isEqualTo("plugin 'protocol-kafka' " + version() + " is active\n");
         Tool.run(broker, "echo two | kcat -P -b localhost:9092 -t kept");
 
         broker.command("plugin", "uninstall", "protocol-kafka");
         assertThat(broker.command("plugin", "list")).doesNotContain("protocol-kafka");
-        assertThat(broker.command("plugin", "install", jar))
+        assertThat(broker.launcher("plugin", "install", jar))
                 .isEqualTo("plugin 'protocol-kafka' " + version() + " is active\n");
         assertThat(Tool.run(broker, CONSUME)).containsExactlyInAnyOrder("one", "two");
     }

@@ -4,6 +4,8 @@ package io.mortise.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.connector.testing.TestTools;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +22,7 @@ class SharedFilterTest {
 
     @Test
     void severalMosquittoSubsShareOneFilter(@TempDir Path directory) throws Exception {
-        Tool.need("mosquitto_sub", "mosquitto_pub", "kcat");
+        TestTools.require("mosquitto_sub", "mosquitto_pub", "kcat");
         try (BrokerProcess broker = new BrokerProcess(directory).start()) {
             String line = "stdbuf -oL mosquitto_sub -t '" + GROUP + "' -q 1 -d";
             try (Tool a = Tool.start(broker, line);

@@ -10,6 +10,8 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 
+import io.mortise.connector.testing.TestTools;
+
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,7 +47,7 @@ class StartAndStopTest {
 
     @BeforeAll
     static void needsTools() {
-        Tool.need("mosquitto_pub", "kcat");
+        TestTools.require("mosquitto_pub", "kcat");
     }
 
     @Test
@@ -120,18 +122,32 @@ class StartAndStopTest {
     /** As shipped: what the JVM may know beforehand is made beside the first run. */
     @Test
     void ctrlCLeavesACacheToTheNextStart(@TempDir Path directory) throws Exception {
-        try (BrokerProcess broker = new BrokerProcess(directory)) {
-            broker.under("env", "MORTISE_AOT=on", "MORTISE_TRAINING_MESSAGES=10").start();
+        Path home = BrokerProcess.copyWithoutCache(directory.resolve("home"));
+        try (BrokerProcess broker = new BrokerProcess(home, directory, "")) {
+            String path = "PATH=" + recordingNice(directory) + ":" + System.getenv("PATH");
+            broker.under("env", path, "MORTISE_AOT=on", "MORTISE_TRAINING_MESSAGES=10").start();
             Tool.run(broker, "mosquitto_pub -t device/number -q 1 -m 1");
             assertThat(broker.interrupt()).as(broker.log()).isIn(0, 130);
             assertThat(broker.log()).contains("Stopped\n").doesNotContain("fatal error");
             Path cache = awaitCache(broker);
+            assertThat(directory.resolve("bin/nice.asked")).hasContent("-n 19");
 
             broker.start();
             assertThat(Tool.run(broker, "kcat -b localhost:9092 -C -t device -o beginning -e"))
                     .containsExactly("1");
             assertThat(command(broker)).contains("-XX:AOTCache=" + cache);
         }
+    }
+
+    /**
+     * Returns a folder with a {@code nice} that only records the priority. At the lowest priority,
+     * the training would get almost no CPU time beside the other tests.
+     */
+    private static Path recordingNice(Path directory) throws IOException {
+        Path nice = Files.createDirectory(directory.resolve("bin")).resolve("nice");
+        Files.writeString(nice, "#!/bin/sh\necho \"$1 $2\" > \"$0.asked\"; shift 2; exec \"$@\"\n");
+        assertThat(nice.toFile().setExecutable(true)).isTrue();
+        return nice.getParent();
     }
 
     private static Path awaitCache(BrokerProcess broker) throws IOException, InterruptedException {

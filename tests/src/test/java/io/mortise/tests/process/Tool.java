@@ -3,13 +3,11 @@
 package io.mortise.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -19,13 +17,6 @@ import java.util.function.Predicate;
  */
 final class Tool implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 60;
-    private static final Map<String, String> DEBIAN_PACKAGES =
-            Map.of(
-                    "mosquitto_pub", "mosquitto-clients",
-                    "mosquitto_sub", "mosquitto-clients",
-                    "kcat", "kcat",
-                    "amqp-publish", "amqp-tools",
-                    "strace", "strace");
 
     private final String line;
     private final Process process;
@@ -35,20 +26,6 @@ final class Tool implements AutoCloseable {
         this.line = line;
         this.process = process;
         this.output = output;
-    }
-
-    /** Fails unless these programs are on PATH, naming what to install. */
-    static void need(String... programs) {
-        for (String program : programs) {
-            boolean found =
-                    List.of(System.getenv("PATH").split(":", -1)).stream()
-                            .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
-            if (!found) {
-                fail(
-                        "%s is missing; on Debian: apt-get install %s",
-                        program, DEBIAN_PACKAGES.getOrDefault(program, program));
-            }
-        }
     }
 
     /** Starts a line and lets it run. */

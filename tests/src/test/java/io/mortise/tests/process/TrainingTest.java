@@ -4,6 +4,8 @@ package io.mortise.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.connector.testing.TestTools;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,11 +28,8 @@ final class TrainingTest {
     /** In one test, since the JVM takes seconds to write a cache. */
     @Test
     void theCacheHoldsEveryProtocolAndServesAMovedHome(@TempDir Path folder) throws Exception {
-        Tool.need("mosquitto_pub", "kcat", "amqp-publish");
-        Path staged = Files.createDirectory(folder.resolve("staged"));
-        for (String part : List.of("bin", "conf", "lib", "plugins")) {
-            run("cp", "-R", BrokerProcess.distribution().resolve(part) + "", staged + "");
-        }
+        TestTools.require("mosquitto_pub", "kcat", "amqp-publish");
+        Path staged = BrokerProcess.copyWithoutCache(folder.resolve("staged"));
         String said =
                 run(
                         "env",

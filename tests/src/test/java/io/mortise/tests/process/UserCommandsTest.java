@@ -5,6 +5,8 @@ package io.mortise.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.connector.testing.TestTools;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +23,7 @@ class UserCommandsTest {
 
     @Test
     void theFirstUserIsExplainedAndLocksNobodyOut(@TempDir Path directory) throws Exception {
-        Tool.need("mosquitto_sub");
+        TestTools.require("mosquitto_sub");
         try (BrokerProcess broker = new BrokerProcess(directory).start()) {
             assertThatThrownBy(() -> broker.command("user", "put", "press"))
                     .hasMessageContaining("no password given")

@@ -8,6 +8,7 @@ import static io.mortise.tests.rocketmq.RocketClients.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.kafka.JavaProcess;
 
 import org.apache.rocketmq.client.exception.MQBrokerException;
@@ -28,8 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,7 +90,7 @@ class KilledBrokerTest {
     @Test
     @SuppressWarnings("deprecation") // the only way to a heartbeat now, and not in 30 seconds
     void nothingAcknowledgedIsLostAndNoHalfMessageAppears() throws Exception {
-        int port = freePort();
+        int port = FreePorts.next();
         for (int life = 0; life < KILLS; life++) {
             sendUntilKilled(port, life + 1);
         }
@@ -121,7 +120,7 @@ class KilledBrokerTest {
 
     @Test
     void ofPoppedMessagesOnlyTheUnacknowledgedComeAgain() throws Exception {
-        int port = freePort();
+        int port = FreePorts.next();
         try (JavaProcess _ = start(port);
                 var clients = new RocketClients("127.0.0.1:" + port);
                 var wire = new WireClient(port)) {
@@ -164,12 +163,6 @@ class KilledBrokerTest {
             }
         }
         return bodies;
-    }
-
-    private static int freePort() throws IOException {
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
     }
 
     private TransactionMQProducer producer(RocketClients clients) throws Exception {

@@ -17,9 +17,9 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.common.message.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
  * A trading desk moves from RocketMQ 5.5.0 to Mortise, with the settings and commands of
  * docs/migrating-from-rocketmq.md as they stand there.
  */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 @Timeout(900)
 class MigrationGuideTest {
     private static final int ACCOUNTS = 4;

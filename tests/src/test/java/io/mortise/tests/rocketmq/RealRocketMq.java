@@ -2,12 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.rocketmq;
 
+import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.amqp.ForeignProgram;
 
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,16 +91,8 @@ public final class RealRocketMq implements AutoCloseable {
     }
 
     /** RocketMQ's broker also takes the port two below its own. */
-    static int freePort() throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        while (true) {
-            try (var own = new ServerSocket(0, 1, loopback);
-                    var _ = new ServerSocket(own.getLocalPort() - 2, 1, loopback)) {
-                return own.getLocalPort();
-            } catch (BindException taken) {
-                // another one, then
-            }
-        }
+    static int freePort() {
+        return FreePorts.range(3) + 2;
     }
 
     @Override

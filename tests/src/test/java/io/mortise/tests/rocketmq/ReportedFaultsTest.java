@@ -25,9 +25,9 @@ import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -303,7 +303,7 @@ class ReportedFaultsTest {
 
     @Test
     @Timeout(600)
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void aConsumerThatHeartbeatsNameNoMoreLeavesItsGroup() throws Exception {
         try (WireClient shared = wire()) {
             heartbeat(shared, "a", "stopped");

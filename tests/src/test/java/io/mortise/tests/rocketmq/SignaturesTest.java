@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.login.QuickPasswords;
 
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
@@ -53,7 +54,9 @@ class SignaturesTest {
                         .config(
                                 "security: {anonymous: false}\nplugins: {protocol-rocketmq: {"
                                         + RocketBroker.QUICK
-                                        + "}}")
+                                        + "}, "
+                                        + QuickPasswords.SETTING
+                                        + "}")
                         .users(UsersFile.read("users.yaml", USERS))
                         .start();
     }

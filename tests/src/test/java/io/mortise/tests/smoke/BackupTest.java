@@ -18,6 +18,7 @@ import io.mortise.kernel.backup.BackupSummary;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.RefusedException;
+import io.mortise.tests.login.QuickPasswords;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -78,7 +79,7 @@ class BackupTest {
     static void makeOneUnderLoad() throws Exception {
         backup = folder.resolve("one.backup");
         Path data = folder.resolve("data");
-        var builder = EmbeddedBroker.builder(data).plugins(PLUGINS);
+        var builder = EmbeddedBroker.builder(data).config(QuickPasswords.CONFIG).plugins(PLUGINS);
         builder.users(UsersFile.read("users.yaml", USERS));
         try (var broker = builder.start()) {
             clusterId = broker.broker().clusterId();
@@ -183,7 +184,7 @@ class BackupTest {
     @Test
     void servesWhatWasAcknowledgedAndGoesOnWhereGroupsAndSessionsWere() throws Exception {
         Path data = folder.resolve("restored");
-        var builder = EmbeddedBroker.builder(data).plugins(PLUGINS);
+        var builder = EmbeddedBroker.builder(data).config(QuickPasswords.CONFIG).plugins(PLUGINS);
         builder.restore(backup);
         assertThatThrownBy(() -> builder.restore(backup))
                 .isInstanceOf(RefusedException.class)
@@ -277,7 +278,12 @@ class BackupTest {
                     .isInstanceOf(BackupException.class)
                     .hasMessageContaining("damaged.backup");
             Path data = folder.resolve("of-damaged");
-            assertThatThrownBy(() -> EmbeddedBroker.builder(data).plugins(PLUGINS).restore(file))
+            assertThatThrownBy(
+                            () ->
+                                    EmbeddedBroker.builder(data)
+                                            .config(QuickPasswords.CONFIG)
+                                            .plugins(PLUGINS)
+                                            .restore(file))
                     .isInstanceOf(BackupException.class);
             assertThat(Files.exists(data)).isFalse();
         }

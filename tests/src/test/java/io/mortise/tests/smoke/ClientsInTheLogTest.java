@@ -17,6 +17,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topics.TopicSpec;
+import io.mortise.tests.login.QuickPasswords;
 
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -61,7 +62,11 @@ class ClientsInTheLogTest {
 
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
-        broker = EmbeddedBroker.builder(data).users(UsersFile.read("users.yaml", USERS)).start();
+        broker =
+                EmbeddedBroker.builder(data)
+                        .config(QuickPasswords.CONFIG)
+                        .users(UsersFile.read("users.yaml", USERS))
+                        .start();
         var shut = new TopicSpec(TenantId.DEFAULT, "shut", 1, Map.of(), false);
         broker.broker().topics().create(shut).toCompletableFuture().get(20, TimeUnit.SECONDS);
     }

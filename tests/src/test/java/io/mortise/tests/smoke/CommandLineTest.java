@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.EchoBundles;
+import io.mortise.tests.login.QuickPasswords;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,6 +36,7 @@ class CommandLineTest {
     static void start() throws Exception {
         broker =
                 EmbeddedBroker.builder(data)
+                        .config(QuickPasswords.CONFIG)
                         .plugins(
                                 "storage-segment",
                                 "storage-memory",

@@ -13,14 +13,13 @@ import io.mortise.spi.broker.Partition.Origin;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.FreePorts;
 import io.mortise.spi.testing.TestBatches;
 import io.netty.buffer.Unpooled;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +45,7 @@ final class MetadataGroupTest {
                 "metadata: {carrier: ratis, clusterId: '"
                         + clusterId
                         + "', peers: ['0@127.0.0.1:"
-                        + freePort()
+                        + FreePorts.next()
                         + "']}";
         for (int offset = 2; offset <= 3; offset++) {
             try (EmbeddedBroker grouped = start(group)) {
@@ -93,11 +92,5 @@ final class MetadataGroupTest {
         assertThat(result.refusal()).isNull();
         assertThat(await(done)).isTrue();
         return result.endOffset();
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -15,8 +15,8 @@ import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SinkRun;
 import io.mortise.spi.testing.connector.SourceHarness;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,7 +101,7 @@ class AmqpFaultsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void anAlarmIsNamedAndRetriesLeaveNoPileOfDuplicates() throws Exception {
         String queue = RABBIT.queue(Map.of());
         try (var harness = sink(List.of("a", "b", "c"), "queue", queue);

@@ -6,7 +6,6 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
 
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class AmqpSinkKitTest extends SinkConnectorTck {
     @RegisterExtension static final Rabbit RABBIT = new Rabbit();
     private static final Pattern ID = Pattern.compile("\"id\":(\\d+)");

@@ -7,19 +7,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.RabbitServer;
-import io.mortise.connector.testing.ServerProcess;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.testing.FreePorts;
 import io.mortise.spi.testing.connector.SinkHarness;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 class AmqpTlsTest {
     @TempDir private Path folder;
 
@@ -42,7 +42,7 @@ class AmqpTlsTest {
                                 .waitFor())
                 .isZero();
         String pem = Files.readString(folder.resolve("cert"));
-        int port = ServerProcess.freePort();
+        int port = FreePorts.next();
         try (var _ =
                 new RabbitServer(
                         "listeners.ssl.1 = 127.0.0.1:" + port,

@@ -8,13 +8,11 @@ import io.mortise.spi.testing.connector.SourceConnectorTck;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.List;
 import java.util.Map;
 
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class QueueSourceKitTest extends SourceConnectorTck {
     @RegisterExtension static final Rabbit RABBIT = new Rabbit();
 

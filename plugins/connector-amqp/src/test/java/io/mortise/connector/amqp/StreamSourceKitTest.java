@@ -2,9 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.amqp;
 
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class StreamSourceKitTest extends QueueSourceKitTest {
     @Override
     String queueType() {

@@ -6,10 +6,8 @@ import io.mortise.connector.debezium.client.Database;
 import io.mortise.connector.testing.MySqlServer;
 
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.mariadb.jdbc.Driver;
 
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class MariaDbSourceTest extends BinlogSourceKit {
     @BeforeAll
     static void startServer() throws Exception {

@@ -11,13 +11,11 @@ import io.mortise.spi.testing.connector.SourceConnectorTck;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class MongoDbSourceTest extends SourceConnectorTck {
     private static MongoReplicaSet server;
 

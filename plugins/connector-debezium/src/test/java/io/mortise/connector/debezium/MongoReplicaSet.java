@@ -8,6 +8,8 @@ import com.mongodb.client.MongoCollection;
 
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
+import io.mortise.spi.testing.FreePorts;
 
 import org.bson.Document;
 
@@ -18,7 +20,7 @@ import java.util.List;
 /** A real MongoDB that keeps a log of its changes. */
 final class MongoReplicaSet implements AutoCloseable {
     private final Path folder = Files.createTempDirectory("mongod");
-    private final int port = ServerProcess.freePort();
+    private final int port = FreePorts.next();
     private final MongoClient client = MongoClients.create(uri());
     private ServerProcess server;
 
@@ -41,7 +43,7 @@ final class MongoReplicaSet implements AutoCloseable {
                 folder,
                 port,
                 List.of(
-                        ServerProcess.program("mongod", "mongodb").toString(),
+                        TestTools.program("mongod", "mongodb").toString(),
                         "--port",
                         Integer.toString(port),
                         "--bind_ip",

@@ -8,9 +8,7 @@ import io.mortise.connector.debezium.client.Database;
 import io.mortise.connector.testing.MySqlServer;
 
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class MySqlSourceTest extends BinlogSourceKit {
     @BeforeAll
     static void startServer() throws Exception {

@@ -19,7 +19,6 @@ import io.mortise.spi.testing.connector.SourceRun;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,7 +32,6 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /** A PostgreSQL that writes a logical log. */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class PostgresSourceTest extends SourceConnectorTck {
     private static final Pattern PORT = Pattern.compile(":(\\d+)/");
     private static final AtomicInteger SLOTS = new AtomicInteger();

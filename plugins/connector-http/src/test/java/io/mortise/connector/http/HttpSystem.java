@@ -4,7 +4,7 @@ package io.mortise.connector.http;
 
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.OtherSystem;
-import io.mortise.connector.testing.ServerProcess;
+import io.mortise.spi.testing.FreePorts;
 
 import java.io.IOException;
 import java.net.URI;
@@ -58,7 +58,7 @@ public final class HttpSystem implements OtherSystem {
 
     @Override
     public Map<String, String> prepareSource(String place) throws IOException {
-        int port = ServerProcess.freePort();
+        int port = FreePorts.next();
         sourcePorts.put(place, port);
         return Map.of("port", Integer.toString(port));
     }

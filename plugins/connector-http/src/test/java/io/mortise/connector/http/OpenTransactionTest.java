@@ -15,6 +15,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.spi.testing.FreePorts;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -24,8 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,10 +44,7 @@ class OpenTransactionTest {
     @Test
     void aTransactionComesAtItsCommitAndHoldsNothingBackAlsoAcrossARestart(@TempDir Path data)
             throws Exception {
-        int kafkaPort;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            kafkaPort = free.getLocalPort();
-        }
+        int kafkaPort = FreePorts.next();
         List<String> slowly = IntStream.range(0, 200).mapToObj(i -> text("slow " + i)).toList();
         var slow = producer("slow", kafkaPort);
         var quick = producer("quick", kafkaPort);

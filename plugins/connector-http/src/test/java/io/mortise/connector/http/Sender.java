@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.http;
 
+import io.mortise.spi.testing.FreePorts;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -27,9 +29,7 @@ final class Sender implements AutoCloseable {
     private @Nullable ServerSocket other;
 
     Sender() throws IOException {
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = FreePorts.next();
         thread = Thread.ofVirtual().start(this::run);
     }
 

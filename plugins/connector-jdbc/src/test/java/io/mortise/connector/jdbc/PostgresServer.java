@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.jdbc;
 
+import io.mortise.spi.testing.FreePorts;
+
 import org.postgresql.Driver;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -35,7 +35,7 @@ public final class PostgresServer implements AutoCloseable {
 
     public PostgresServer() throws IOException, InterruptedException {
         data = Path.of(run(true, List.of("mktemp", "-d", "/tmp/mortise-postgres-XXXXXX")).strip());
-        port = freePort();
+        port = FreePorts.next();
         run(
                 true,
                 List.of(
@@ -61,12 +61,6 @@ public final class PostgresServer implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             throw new IllegalStateException(
                     "PostgreSQL's server is missing; on Debian: apt-get install postgresql", e);
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

@@ -9,7 +9,7 @@ import io.mortise.spi.testing.connector.SinkConnectorTck;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 
 import java.nio.file.Path;
 import java.util.Collection;
@@ -90,7 +90,7 @@ class SinkKitTest {
     }
 
     @Nested
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     class MariaDb extends Kit {
         MariaDb() {
             super(Kind.MARIADB);

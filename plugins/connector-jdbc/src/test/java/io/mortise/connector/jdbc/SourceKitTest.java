@@ -9,7 +9,7 @@ import io.mortise.spi.testing.connector.SourceConnectorTck;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -95,7 +95,7 @@ class SourceKitTest {
     }
 
     @Nested
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     class MariaDb extends Kit {
         MariaDb() {
             super(Kind.MARIADB);

@@ -10,8 +10,8 @@ import io.mortise.connector.jdbc.PostgresServer;
 import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.connector.testing.ConnectorBroker;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import java.util.Map;
 /**
  * Debezium's connectors as their makers publish them: from a table of PostgreSQL to another one.
  */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 final class DebeziumPipelineTest {
     private static final String PLUGIN = "connector-kafka-connect";
     private static final String ROWS = "SELECT id, text FROM copy ORDER BY id";

@@ -12,15 +12,15 @@ import io.mortise.connector.testing.ApacheKafka;
 import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.connector.testing.ConnectorBroker;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /** Iceberg's sink with its catalog in PostgreSQL and its control topic in an Apache Kafka. */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 final class IcebergSinkTest {
     @TempDir Path folder;
 

@@ -13,14 +13,16 @@ import com.mongodb.client.MongoClients;
 import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
+import io.mortise.spi.testing.FreePorts;
 
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
@@ -30,7 +32,7 @@ import java.util.List;
 import java.util.Map;
 
 /** MongoDB's own connectors, there and back, and Debezium's for it. */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 final class MongoDbPipelineTest {
     private static final String PLUGIN = "connector-kafka-connect";
 
@@ -50,7 +52,7 @@ final class MongoDbPipelineTest {
                 folder,
                 port,
                 List.of(
-                        ServerProcess.program("mongod", "mongodb").toString(),
+                        TestTools.program("mongod", "mongodb").toString(),
                         "--port",
                         Integer.toString(port),
                         "--bind_ip",
@@ -68,7 +70,7 @@ final class MongoDbPipelineTest {
         Path plugins = folder.resolve("data").resolve(PLUGIN);
         ConnectorArchive.drop("mongo-kafka-connect", plugins);
         ConnectorArchive.drop("debezium-connector-mongodb", plugins);
-        int port = ServerProcess.freePort();
+        int port = FreePorts.next();
         String uri = "mongodb://127.0.0.1:" + port + "/?replicaSet=rs";
         try (ServerProcess _ = launch(port);
                 MongoClient first =

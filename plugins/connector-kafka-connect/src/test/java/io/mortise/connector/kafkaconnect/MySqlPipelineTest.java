@@ -8,8 +8,8 @@ import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.MySqlServer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Debezium's connectors between two tables of MySQL, and of MariaDB. */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 final class MySqlPipelineTest {
     private static final String PLUGIN = "connector-kafka-connect";
 

@@ -19,13 +19,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class KafkaSourceTest extends SourceConnectorTck {
     private static ApacheKafka kafka;
     private static KafkaProducer<String, String> producer;

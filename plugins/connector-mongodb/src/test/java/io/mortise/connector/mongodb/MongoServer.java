@@ -9,6 +9,8 @@ import com.mongodb.client.MongoDatabase;
 
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
+import io.mortise.spi.testing.FreePorts;
 
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -24,7 +26,7 @@ final class MongoServer implements AutoCloseable {
     static final String DATABASE = "shop";
 
     private final Path folder = Files.createTempDirectory("mongod");
-    private final int port = ServerProcess.freePort();
+    private final int port = FreePorts.next();
     private final boolean replicated;
     private final MongoClient client;
     private ServerProcess process;
@@ -52,7 +54,7 @@ final class MongoServer implements AutoCloseable {
 
     private ServerProcess launch() throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
-        command.add(ServerProcess.program("mongod", "mongodb").toString());
+        command.add(TestTools.program("mongod", "mongodb").toString());
         command.addAll(List.of("--port", Integer.toString(port), "--bind_ip", "127.0.0.1"));
         command.addAll(List.of("--dbpath", folder.resolve("data").toString()));
         command.addAll(List.of("--wiredTigerCacheSizeGB", "0.25"));

@@ -24,8 +24,8 @@ import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -157,7 +157,7 @@ class MongoSourceTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void eventsOfMoreThan16MegabytesArriveWhole() throws Exception {
         server.database()
                 .createCollection(
@@ -253,7 +253,7 @@ class MongoSourceTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void aPlaceThatTheOplogHasLostIsNamed() throws Exception {
         try (SourceHarness harness = harness()) {
             try (SourceRun run = harness.task()) {

@@ -9,6 +9,8 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
+import io.mortise.spi.testing.FreePorts;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +19,7 @@ import java.util.List;
 /** A real mosquitto that keeps its sessions. */
 final class Mosquitto implements AutoCloseable {
     private final Path folder = Files.createTempDirectory("mosquitto");
-    private final int port = ServerProcess.freePort();
+    private final int port = FreePorts.next();
     private ServerProcess server;
 
     /** Takes further lines of its configuration. */
@@ -39,7 +41,7 @@ final class Mosquitto implements AutoCloseable {
     }
 
     private ServerProcess launch() throws Exception {
-        String program = ServerProcess.program("mosquitto", "mosquitto").toString();
+        String program = TestTools.program("mosquitto", "mosquitto").toString();
         return ServerProcess.start(
                 folder, port, List.of(program, "-c", folder.resolve("conf").toString()));
     }

@@ -15,7 +15,6 @@ import io.mortise.spi.testing.connector.SinkConnectorTck;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.Collection;
 import java.util.List;
@@ -25,7 +24,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class MqttSinkTest extends SinkConnectorTck {
     private static final Pattern ID = Pattern.compile("\"id\":(\\d+)");
     private static final Queue<Long> ARRIVED = new ConcurrentLinkedQueue<>();

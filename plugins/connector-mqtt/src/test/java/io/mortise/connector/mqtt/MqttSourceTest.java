@@ -7,13 +7,11 @@ import io.mortise.spi.testing.connector.SourceConnectorTck;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class MqttSourceTest extends SourceConnectorTck {
     private static Mosquitto server;
 

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.spi.testing.FreePorts;
 
 import java.io.File;
 import java.io.IOException;
@@ -29,7 +30,7 @@ final class OpenSearchServer implements AutoCloseable {
             new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
     private final Path folder = Files.createTempDirectory("opensearch");
-    private final int port = ServerProcess.freePort();
+    private final int port = FreePorts.next();
     private final HttpClient http = HttpClient.newHttpClient();
     private final ServerProcess process;
     private final Gate gate;
@@ -49,7 +50,7 @@ final class OpenSearchServer implements AutoCloseable {
                                 getClass().getPackageName() + ".OpenSearchNode",
                                 folder.toString(),
                                 Integer.toString(port),
-                                Integer.toString(ServerProcess.freePort())));
+                                Integer.toString(FreePorts.next())));
         gate = new Gate(port);
         ConnectorBroker.await(
                 () -> ask("GET", "_cluster/health?wait_for_status=yellow", "").has("status"),

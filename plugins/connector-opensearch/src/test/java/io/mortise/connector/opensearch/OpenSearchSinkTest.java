@@ -10,7 +10,6 @@ import io.mortise.spi.testing.connector.SinkConnectorTck;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 
 /** The sink as every sink. */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class OpenSearchSinkTest extends SinkConnectorTck {
     private static OpenSearchServer server;
 

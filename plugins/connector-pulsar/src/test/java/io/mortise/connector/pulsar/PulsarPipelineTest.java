@@ -18,7 +18,6 @@ import org.apache.pulsar.client.api.Schema;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Records to Pulsar and back, each once, though broker and Pulsar are started again. */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class PulsarPipelineTest {
     private static PulsarServer pulsar;
 

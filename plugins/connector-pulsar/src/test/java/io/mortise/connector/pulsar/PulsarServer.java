@@ -5,6 +5,8 @@ package io.mortise.connector.pulsar;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
+import io.mortise.spi.testing.FreePorts;
 
 import org.apache.pulsar.client.api.PulsarClient;
 
@@ -24,13 +26,13 @@ final class PulsarServer implements AutoCloseable {
 
     private final Path data;
     private final int port;
-    private final int webPort = ServerProcess.freePort();
+    private final int webPort = FreePorts.next();
     private final List<String> command;
     private ServerProcess process;
 
     PulsarServer() throws Exception {
         data = Files.createTempDirectory("mortise-pulsar");
-        port = ServerProcess.freePort();
+        port = FreePorts.next();
         Path conf =
                 Files.writeString(
                         data.resolve("standalone.conf"),
@@ -53,7 +55,7 @@ final class PulsarServer implements AutoCloseable {
                         "env",
                         "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1",
                         "JAVA=" + Path.of(System.getProperty("java.home"), "bin/java"),
-                        ServerProcess.program("pulsar-standalone", "pulsar").toString(),
+                        TestTools.program("pulsar-standalone", "pulsar").toString(),
                         "--config",
                         conf.toString(),
                         "--advertised-address",
@@ -65,7 +67,7 @@ final class PulsarServer implements AutoCloseable {
                         "--metadata-dir",
                         data.resolve("metadata").toString(),
                         "--bookkeeper-port",
-                        Integer.toString(ServerProcess.freePort()));
+                        Integer.toString(FreePorts.next()));
         process = ServerProcess.start(data, port, command);
         awaitNamespace();
     }

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,7 +29,6 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /** The kit's rules, exactly once, into topics of two partitions. */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class PulsarSinkKitTest extends SinkConnectorTck {
     private static final Pattern ID = Pattern.compile("\"id\":(\\d+)");
     private static PulsarServer pulsar;

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The kit's rules, with messages that lie in batches. */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
 class PulsarSourceKitTest extends SourceConnectorTck {
     private static PulsarServer pulsar;
     private static PulsarClient client;

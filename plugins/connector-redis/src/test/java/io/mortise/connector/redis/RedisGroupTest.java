@@ -8,7 +8,7 @@ import io.mortise.spi.testing.connector.SourceConnectorTck;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 
 import redis.clients.jedis.Protocol.Command;
 
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Streams in a consumer group. */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 class RedisGroupTest extends SourceConnectorTck {
     private static RedisServer server;
 

@@ -4,6 +4,8 @@ package io.mortise.connector.redis;
 
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
+import io.mortise.spi.testing.FreePorts;
 
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.HostAndPort;
@@ -18,7 +20,7 @@ import java.util.List;
 /** A real redis-server on loopback that keeps what it has acknowledged. */
 final class RedisServer implements AutoCloseable {
     private final Path folder = Files.createTempDirectory("redis");
-    private final int port = ServerProcess.freePort();
+    private final int port = FreePorts.next();
     private ServerProcess process = launch();
 
     RedisServer() throws IOException, InterruptedException {}
@@ -28,7 +30,7 @@ final class RedisServer implements AutoCloseable {
                 folder,
                 port,
                 List.of(
-                        ServerProcess.program("redis-server", "redis-server").toString(),
+                        TestTools.program("redis-server", "redis-server").toString(),
                         "--port",
                         Integer.toString(port),
                         "--bind",

@@ -6,7 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TestTools;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.testing.FreePorts;
 
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -37,7 +39,7 @@ final class MinioServer implements AutoCloseable {
 
     MinioServer() throws IOException, InterruptedException {
         data = Files.createTempDirectory("mortise-minio");
-        port = ServerProcess.freePort();
+        port = FreePorts.next();
         process = started();
         client = Clients.open(new Settings(settings()));
         client.createBucket(it -> it.bucket(BUCKET));
@@ -74,7 +76,7 @@ final class MinioServer implements AutoCloseable {
                         "MINIO_ROOT_PASSWORD=" + KEY,
                         "MINIO_BROWSER=off",
                         "MINIO_UPDATE=off",
-                        ServerProcess.program("minio", "minio-server").toString(),
+                        TestTools.program("minio", "minio-server").toString(),
                         "server",
                         "--quiet",
                         "--address",

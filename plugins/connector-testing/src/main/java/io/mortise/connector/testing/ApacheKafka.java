@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.testing;
 
+import io.mortise.spi.testing.FreePorts;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +13,7 @@ import java.util.List;
 /** A real Apache Kafka of one node, which {@code bench/peers/kafka.sh} fetches and starts. */
 public final class ApacheKafka implements AutoCloseable {
     private final Path folder = Files.createTempDirectory("mortise-kafka");
-    private final int port = ServerProcess.freePort();
+    private final int port = FreePorts.next();
 
     public ApacheKafka() throws IOException, InterruptedException {
         script("start", libraries().toString(), folder.toString(), Integer.toString(port));
@@ -19,8 +21,7 @@ public final class ApacheKafka implements AutoCloseable {
 
     /** The folder with the jars of Kafka's broker and tools, which are fetched if need be. */
     public static Path libraries() throws IOException, InterruptedException {
-        Path libraries =
-                Path.of(System.getProperty("user.home"), ".cache/mortise-test-servers/kafka");
+        Path libraries = TestTools.servers().resolve("kafka");
         script("fetch", libraries.toString());
         return libraries;
     }
@@ -34,8 +35,7 @@ public final class ApacheKafka implements AutoCloseable {
         builder.environment()
                 .put("JAVA", Path.of(System.getProperty("java.home"), "bin/java").toString());
         builder.environment().put("KAFKA_HEAP", "400m");
-        builder.environment()
-                .put("KAFKA_CONTROLLER_PORT", Integer.toString(ServerProcess.freePort()));
+        builder.environment().put("KAFKA_CONTROLLER_PORT", Integer.toString(FreePorts.next()));
         run(builder);
     }
 

@@ -2,16 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.testing;
 
-import org.opentest4j.TestAbortedException;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * Connectors as their makers publish them, which {@code .ci/connectors} fetches. Without them a
- * test is skipped, or fails where MORTISE_TEST_SERVERS is set, as in CI.
- */
+/** Kafka Connect connectors as their makers publish them, fetched by {@code .ci/connectors}. */
 public final class ConnectorArchive {
     private ConnectorArchive() {}
 
@@ -21,12 +16,7 @@ public final class ConnectorArchive {
      * @param beginning of its file's name
      */
     public static void drop(String beginning, Path into) throws IOException {
-        String given = System.getenv("MORTISE_TEST_SERVERS");
-        Path servers =
-                given == null
-                        ? Path.of(System.getProperty("user.home"), ".cache/mortise-test-servers")
-                        : Path.of(given);
-        Path all = servers.resolve("kafka-connect");
+        Path all = TestTools.servers().resolve("kafka-connect");
         if (Files.isDirectory(all)) {
             try (var found = Files.newDirectoryStream(all, beginning + "*")) {
                 for (Path archive : found) {
@@ -36,10 +26,6 @@ public final class ConnectorArchive {
                 }
             }
         }
-        String missing = beginning + " is missing: bash .ci/connectors fetches it";
-        if (given == null) {
-            throw new TestAbortedException(missing);
-        }
-        throw new IllegalStateException(missing);
+        throw TestTools.missing("The Kafka Connect connector " + beginning);
     }
 }

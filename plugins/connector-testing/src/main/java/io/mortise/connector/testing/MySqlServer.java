@@ -4,6 +4,8 @@ package io.mortise.connector.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.testing.FreePorts;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -30,7 +32,7 @@ public final class MySqlServer implements AutoCloseable {
     private MySqlServer(Path program, String scheme, List<String> options)
             throws IOException, InterruptedException {
         this.scheme = scheme;
-        this.port = ServerProcess.freePort();
+        this.port = FreePorts.next();
         this.directory = Files.createTempDirectory("mortise-" + scheme);
         copy(initialized(program, scheme), directory.resolve("data"));
         command.add(program.toString());
@@ -54,14 +56,14 @@ public final class MySqlServer implements AutoCloseable {
     /** MySQL, of conda-forge. */
     public static MySqlServer mysql() throws IOException, InterruptedException {
         return new MySqlServer(
-                ServerProcess.program("mysqld", "mysql-server"),
+                TestTools.program("mysqld", "mysql-server"),
                 "mysql",
                 List.of("--mysqlx=OFF", "--performance-schema=OFF"));
     }
 
     /** MariaDB, of Debian. */
     public static MySqlServer mariadb() throws IOException, InterruptedException {
-        return new MySqlServer(ServerProcess.program("mariadbd", "mariadb"), "mariadb", List.of());
+        return new MySqlServer(TestTools.program("mariadbd", "mariadb"), "mariadb", List.of());
     }
 
     private static List<String> asUser() {

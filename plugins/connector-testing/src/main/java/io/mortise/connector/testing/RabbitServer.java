@@ -4,7 +4,7 @@ package io.mortise.connector.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.opentest4j.TestAbortedException;
+import io.mortise.spi.testing.FreePorts;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,9 +20,9 @@ public final class RabbitServer implements AutoCloseable {
     private static final Path PROGRAMS = Path.of("/usr/lib/rabbitmq/bin");
 
     private final Path folder;
-    private final int port = ServerProcess.freePort();
-    private final int mapperPort = ServerProcess.freePort();
-    private final int nodePort = ServerProcess.freePort();
+    private final int port = FreePorts.next();
+    private final int mapperPort = FreePorts.next();
+    private final int nodePort = FreePorts.next();
     private final ServerProcess mapper;
     private ServerProcess node;
 
@@ -32,7 +32,7 @@ public final class RabbitServer implements AutoCloseable {
      * @param configuration further lines of rabbitmq.conf
      */
     public RabbitServer(String... configuration) throws IOException, InterruptedException {
-        requireInstalled();
+        TestTools.file(PROGRAMS);
         folder = Files.createTempDirectory("mortise-rabbitmq");
         Files.writeString(folder.resolve("plugins"), "[].\n");
         Files.writeString(
@@ -45,15 +45,6 @@ public final class RabbitServer implements AutoCloseable {
         } catch (IOException | InterruptedException failed) {
             mapper.kill();
             throw failed;
-        }
-    }
-
-    private static void requireInstalled() {
-        if (!Files.isDirectory(PROGRAMS)) {
-            String missing = "RabbitMQ is missing: apt-get install rabbitmq-server";
-            throw System.getenv("MORTISE_TEST_SERVERS") == null
-                    ? new TestAbortedException(missing)
-                    : new IllegalStateException(missing);
         }
     }
 

@@ -2,25 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.testing;
 
-import org.opentest4j.TestAbortedException;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * A real server that a test starts on loopback. Its program is looked for on the PATH and below the
- * folder that the variable MORTISE_TEST_SERVERS names (by default {@code
- * ~/.cache/mortise-test-servers}), where {@code .ci/servers} installs what Debian has not.
- */
+/** A real server that a test starts on loopback. {@link TestTools} finds its program. */
 public final class ServerProcess implements AutoCloseable {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long LOOK_MILLIS = 20;
@@ -32,43 +24,6 @@ public final class ServerProcess implements AutoCloseable {
     private ServerProcess(Process process, Path log) {
         this.process = process;
         this.log = log;
-    }
-
-    /**
-     * Where a program is. Without it the test is skipped, or fails where MORTISE_TEST_SERVERS is
-     * set, as in CI.
-     *
-     * @param conda the package of conda-forge that has it
-     */
-    public static Path program(String name, String conda) {
-        List<Path> folders = new ArrayList<>();
-        String given = System.getenv("MORTISE_TEST_SERVERS");
-        Path servers =
-                given == null
-                        ? Path.of(System.getProperty("user.home"), ".cache/mortise-test-servers")
-                        : Path.of(given);
-        folders.add(servers.resolve(conda).resolve("bin"));
-        for (String folder : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
-            folders.add(Path.of(folder));
-        }
-        folders.add(Path.of("/usr/sbin"));
-        for (Path folder : folders) {
-            if (Files.isExecutable(folder.resolve(name))) {
-                return folder.resolve(name);
-            }
-        }
-        String missing = name + " is missing: bash .ci/servers " + conda + " installs it";
-        if (given == null) {
-            throw new TestAbortedException(missing);
-        }
-        throw new IllegalStateException(missing);
-    }
-
-    /** A port of loopback that is free now. */
-    public static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     /**

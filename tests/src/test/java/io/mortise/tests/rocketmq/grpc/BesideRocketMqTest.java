@@ -8,9 +8,9 @@ import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.rocketmq.RealRocketMq;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  * RocketMQ's own example programs, mqadmin and its 5.x client get from Mortise what they get from
  * RocketMQ.
  */
-@EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+@Tag("deep")
 @Timeout(value = 1800, unit = TimeUnit.SECONDS)
 class BesideRocketMqTest {
     private static final String EXAMPLES = "org.apache.rocketmq.example.";

@@ -3,6 +3,7 @@
 package io.mortise.tests.rocketmq.grpc;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.tests.login.QuickPasswords;
 
 import java.nio.file.Path;
 
@@ -24,7 +25,9 @@ final class GrpcBroker extends GrpcClients {
                 .plugins("storage-segment", "auth-builtin", "protocol-kafka", "protocol-rocketmq")
                 .config(
                         "plugins: {protocol-rocketmq: {transactionTimeOut: 500,"
-                                + " transactionCheckInterval: 500, transactionCheckMax: 1000}}");
+                                + " transactionCheckInterval: 500, transactionCheckMax: 1000}, "
+                                + QuickPasswords.SETTING
+                                + "}");
     }
 
     static GrpcBroker start(Path data) throws Exception {

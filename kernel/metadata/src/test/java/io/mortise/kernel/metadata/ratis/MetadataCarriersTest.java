@@ -17,6 +17,7 @@ import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +38,7 @@ final class MetadataCarriersTest {
                 new MetadataConfig(
                         Carrier.RATIS,
                         CLUSTER,
-                        List.of(new Peer(0, "127.0.0.1", RatisMetadataLogTest.freePort())));
+                        List.of(new Peer(0, "127.0.0.1", FreePorts.next())));
         try (VirtualThreadScheduler scheduler = new VirtualThreadScheduler("carriers-test")) {
             try (Metadata alone =
                     Metadata.open(choose(local, scheduler), scheduler, new Random())) {

@@ -29,11 +29,12 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.MetadataQuorum;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics.TopicSpec;
+import io.mortise.spi.testing.FreePorts;
 import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -109,7 +110,7 @@ final class RatisGroupTest {
 
     private void startAll(List<byte[]> seed) throws Exception {
         for (int i = 0; i < 3; i++) {
-            peers.add(new RatisSettings.Peer(i, "127.0.0.1", RatisMetadataLogTest.freePort()));
+            peers.add(new RatisSettings.Peer(i, "127.0.0.1", FreePorts.next()));
         }
         List<CompletableFuture<Void>> starting = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -216,7 +217,7 @@ final class RatisGroupTest {
 
     /** RATIS-2523: with the retry policy that Ratis has by default it never does. */
     @Test
-    @EnabledIfSystemProperty(named = "mortise.deep", matches = "true")
+    @Tag("deep")
     void aFollowerThatLostItsDiskCatchesUp() throws Exception {
         startAll(List.of());
         for (int i = 0; i < 20; i++) {

@@ -6,11 +6,10 @@ import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.kernel.metadata.MetadataLogSuite;
 import io.mortise.kernel.runtime.SystemClock;
+import io.mortise.spi.testing.FreePorts;
 
 import org.junit.jupiter.api.io.TempDir;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -24,17 +23,11 @@ final class RatisMetadataLogTest extends MetadataLogSuite {
     @Override
     protected MetadataLog carrier() throws Exception {
         List<RatisSettings.Peer> peers =
-                List.of(new RatisSettings.Peer(0, "127.0.0.1", freePort()));
+                List.of(new RatisSettings.Peer(0, "127.0.0.1", FreePorts.next()));
         return new RatisMetadataLog(
                 new RatisSettings(folder.resolve("raft"), CLUSTER, 0, peers, 150, 300, 30_000),
                 List.of(),
                 new Random(),
                 new SystemClock());
-    }
-
-    static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

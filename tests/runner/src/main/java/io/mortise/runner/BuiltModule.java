@@ -103,7 +103,7 @@ record BuiltModule(Path root, String name, Map<String, String> properties) {
 
     List<TestClass> testClasses() {
         return sources("test").stream()
-                .filter(file -> file.toString().endsWith("Test.java"))
+                .filter(file -> file.toString().matches(".*Test(s|Case)?\\.java"))
                 .map(file -> new TestClass(this, file))
                 .toList();
     }

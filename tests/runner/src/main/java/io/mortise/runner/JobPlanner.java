@@ -45,8 +45,10 @@ final class JobPlanner {
     List<Job> plan(Selection selection) {
         List<Job> jobs = new ArrayList<>();
         List<String> checked = selection.checked().stream().map(BuiltModule::name).toList();
-        if (!checked.isEmpty()) {
+        if (!checked.isEmpty() && !"off".equals(System.getProperty("errorprone"))) {
             jobs.add(lint(checked));
+        }
+        if (!checked.isEmpty() && !Boolean.getBoolean("format.skip")) {
             jobs.add(format(checked));
         }
         groups(selection.tests()).entrySet().stream()

@@ -3,6 +3,7 @@
 
 package io.mortise.runner;
 
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -68,7 +69,8 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
 
     /**
      * Selects the modules that contain the changed files, and the tests of the modules that depend
-     * on them. Of the tests of the assembled broker, a changed plugin selects those that name it.
+     * on them. Of the tests of the assembled broker, a changed plugin selects those that name it,
+     * directly or in a fixture class that they use.
      *
      * @param files paths relative to the root
      */
@@ -84,8 +86,9 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
                     modules.stream()
                             .filter(it -> isBelow(file, it.name()))
                             .max(Comparator.comparingInt(it -> it.name().length()));
-            if (owner.isEmpty()) {
-                return all(modules); // The root pom or a build script.
+            if (owner.isEmpty() || file.startsWith("bench/peers/")) {
+                return all(
+                        modules); // The root pom, a build script, or a script that starts servers.
             }
             boolean parentPom = file.equals(owner.get().name() + "/pom.xml");
             modules.stream()
@@ -119,7 +122,7 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
     private static Predicate<TestClass> affectedBy(BuiltModule changed, List<BuiltModule> modules) {
         List<BuiltModule> dependants =
                 modules.stream().filter(it -> it.equals(changed) || it.dependsOn(changed)).toList();
-        Predicate<TestClass> ofBroker = brokerTestsAffectedBy(changed, dependants);
+        Predicate<TestClass> ofBroker = brokerTestsAffectedBy(changed, dependants, modules);
         return test ->
                 test.module().name().equals(BROKER_TESTS)
                         ? ofBroker.test(test)
@@ -127,7 +130,7 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
     }
 
     private static Predicate<TestClass> brokerTestsAffectedBy(
-            BuiltModule changed, List<BuiltModule> dependants) {
+            BuiltModule changed, List<BuiltModule> dependants, List<BuiltModule> modules) {
         String name = changed.name();
         if (Stream.of("bench", "simulation", "tests/runner").anyMatch(name::equals)) {
             return _ -> false;
@@ -142,18 +145,31 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
                         .filter(it -> it.equals(changed) || (library && isProtocol(it)))
                         .map(Selection::keyword)
                         .toList();
+        List<String> fixtures = fixturesThatName(changed, modules);
+        boolean hasRoutes = Files.exists(changed.folder().resolve("src/test/routes.yaml"));
         return test -> {
-            String text = test.text().toLowerCase(Locale.ROOT);
-            return keywords.stream().anyMatch(text::contains)
+            String text = test.text();
+            return keywords.stream().anyMatch(text.toLowerCase(Locale.ROOT)::contains)
+                    || fixtures.stream().anyMatch(text::contains)
+                    || (hasRoutes && test.packageName().endsWith(".endurance"))
                     || test.name().endsWith(".distribution.BundleTest");
         };
     }
 
+    /** Returns the classes with which broker tests start a plugin without naming it themselves. */
+    private static List<String> fixturesThatName(BuiltModule plugin, List<BuiltModule> modules) {
+        String id = plugin.folder().getFileName().toString();
+        return modules.stream()
+                .filter(it -> it.name().equals(BROKER_TESTS))
+                .flatMap(it -> it.sources("test").stream().map(file -> new TestClass(it, file)))
+                .filter(it -> !it.simpleName().endsWith("Test") && it.text().contains(id))
+                .map(TestClass::simpleName)
+                .toList();
+    }
+
     private static boolean hasPluginDescriptor(BuiltModule module) {
-        return module.folder()
-                .resolve("src/main/resources/META-INF/mortise/plugin.json")
-                .toFile()
-                .exists();
+        return Files.exists(
+                module.folder().resolve("src/main/resources/META-INF/mortise/plugin.json"));
     }
 
     private static boolean isProtocol(BuiltModule module) {

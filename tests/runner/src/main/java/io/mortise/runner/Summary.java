@@ -33,6 +33,9 @@ final class Summary {
         printSlowest();
         printSkipped();
         jobs.stream().filter(job -> !job.succeeded()).forEach(this::printFailures);
+        if (classes.isEmpty() && jobs.stream().allMatch(JobResult::succeeded)) {
+            return; // Only static checks ran.
+        }
         long failedProcesses = jobs.stream().filter(it -> !it.processFailure().isEmpty()).count();
         out.printf(
                 Locale.ROOT,

@@ -8,12 +8,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A top-level class of a module whose name ends with {@code Test}. */
+/** A top-level class in the test sources of a module. */
 record TestClass(BuiltModule module, Path source) {
     /** Returns the fully qualified name. */
     String name() {
         String file = module.folder().resolve("src/test/java").relativize(source).toString();
         return file.substring(0, file.length() - ".java".length()).replace('/', '.');
+    }
+
+    String simpleName() {
+        return name().substring(name().lastIndexOf('.') + 1);
     }
 
     String packageName() {

@@ -72,7 +72,18 @@ public final class TestRun {
         Duration timeLimit = deep ? DEEP_JOB_TIME_LIMIT : JOB_TIME_LIMIT;
         List<JobResult> results = new JobPool(reports, maxJobs, timeLimit, out).run(jobs);
         new Summary(results, out).print();
-        return results.stream().allMatch(JobResult::succeeded);
+        if (!results.stream().allMatch(JobResult::succeeded)) {
+            return false;
+        }
+        boolean noTestRan =
+                results.stream()
+                        .flatMap(job -> job.classes().stream())
+                        .allMatch(it -> it.passed() + it.skipped() == 0);
+        if (noTestRan && !selection.tests().isEmpty()) {
+            out.println("No test ran. If the selected tests are deep tests, add --deep.");
+            return false;
+        }
+        return true;
     }
 
     private static Path emptyFolder(Path folder) throws IOException {

@@ -38,6 +38,10 @@ final class SelectionTest {
         tree.test("tests", "io.mortise.tests.queues.QueueTest", "AmqpBroker");
         tree.test("tests", "io.mortise.tests.queues.GuideTest", "read(\"guide.md\")");
         tree.test("tests", "io.mortise.tests.install.InstallTest", "connector-redis");
+        tree.write("plugins/connector-redis/src/test/routes.yaml", "");
+        tree.test("tests", "io.mortise.tests.endurance.CyclesTest", "");
+        tree.test("tests", "io.mortise.tests.install.Installer", "connector-redis");
+        tree.test("tests", "io.mortise.tests.install.UpgradeTest", "new Installer()");
         modules = tree.modules();
     }
 
@@ -54,7 +58,8 @@ final class SelectionTest {
         Selection selection = changed("plugins/connector-redis/src/main/java/Sink.java");
 
         assertThat(tests(selection))
-                .containsExactlyInAnyOrder("SinkTest", "InstallTest", "ArchitectureTest");
+                .containsExactlyInAnyOrder(
+                        "SinkTest", "InstallTest", "UpgradeTest", "CyclesTest", "ArchitectureTest");
         assertThat(selection.checked())
                 .extracting(BuiltModule::name)
                 .containsExactly("plugins/connector-redis");
@@ -71,7 +76,7 @@ final class SelectionTest {
     void theSpiAndTheBuildScriptsSelectEverything() {
         List<String> all = tests(Selection.all(modules));
 
-        assertThat(all).hasSize(8);
+        assertThat(all).hasSize(10);
         assertThat(tests(changed("spi/src/main/java/Message.java"))).isEqualTo(all);
         assertThat(tests(changed("pom.xml"))).isEqualTo(all);
         assertThat(tests(changed(".ci/test"))).isEqualTo(all);

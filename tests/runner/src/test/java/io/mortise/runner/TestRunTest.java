@@ -61,6 +61,14 @@ final class TestRunTest {
     }
 
     @Test
+    void aRunInWhichEveryTestIsDeselectedFails() throws Exception {
+        tree.module("one");
+        tree.compiledTest("one", "SlowTest", "@Test @Tag(\"deep\") void slow() {}");
+
+        assertThat(run(testsOnly(), false, false)).contains("add --deep");
+    }
+
+    @Test
     void failedTestsFailedSetUpsAndJvmsThatExitEarlyFailTheRun() throws Exception {
         tree.module("one");
         tree.module("two");

@@ -22,7 +22,8 @@ async function consume(topic, groupId, use) {
     await consumer.subscribe({topic, fromBeginning: true});
     const records = [];
     await new Promise((resolve, reject) => {
-        consumer.on(consumer.events.CRASH, event => reject(event.payload.error));
+        // KafkaJS restarts after a retriable error, such as a coordinator that is still loading.
+        consumer.on(consumer.events.CRASH, event => event.payload.restart || reject(event.payload.error));
         const eachMessage = async ({partition, message}) => {
             if (records.push({partition, ...message}) === count) resolve();
         };

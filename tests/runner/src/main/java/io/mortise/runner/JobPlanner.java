@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,9 @@ final class JobPlanner {
     private static final int MAX_BROKER_TESTS_PER_JVM = 15;
 
     private static final int MIN_MODULES_FOR_OPTIMIZING_COMPILER = 20;
+
+    private static final Set<String> MODULES_WITH_LONG_MODEL_TESTS =
+            Set.of("simulation", "plugins/storage-segment");
 
     private static final String JAVA = System.getProperty("java.home") + "/bin/java";
 
@@ -87,9 +91,15 @@ final class JobPlanner {
         return test.module().name().equals(Selection.BROKER_TESTS);
     }
 
-    /** Ranks a group by its likely duration: servers of other systems, then brokers, then size. */
+    /**
+     * Ranks a group by its likely duration: seeded models, then servers of other systems, then
+     * brokers, then size.
+     */
     private static int weight(List<TestClass> group) {
         TestClass first = group.getFirst();
+        if (MODULES_WITH_LONG_MODEL_TESTS.contains(first.module().name())) {
+            return 3_000;
+        }
         if (first.module().name().startsWith("plugins/connector-")) {
             return 2_000 + group.size();
         }

@@ -87,8 +87,8 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
                             .filter(it -> isBelow(file, it.name()))
                             .max(Comparator.comparingInt(it -> it.name().length()));
             if (owner.isEmpty() || file.startsWith("bench/peers/")) {
-                return all(
-                        modules); // The root pom, a build script, or a script that starts servers.
+                // The root pom, a build script, or a script that starts servers.
+                return all(modules);
             }
             boolean parentPom = file.equals(owner.get().name() + "/pom.xml");
             modules.stream()

@@ -9,6 +9,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.Launcher;
+import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
@@ -40,14 +41,15 @@ public final class TestJvm {
     private TestJvm() {}
 
     public static void main(String[] arguments) {
-        int status = 1;
-        try {
-            Launcher launcher = LauncherFactory.create();
+        int status = 0;
+        // One session, so that the classes can share servers.
+        try (LauncherSession session = LauncherFactory.openSession()) {
+            Launcher launcher = session.getLauncher();
             for (String name : List.of(arguments).subList(1, arguments.length)) {
                 append(Path.of(arguments[0]), run(launcher, name));
             }
-            status = 0;
         } catch (RuntimeException | Error e) {
+            status = 1;
             e.printStackTrace(LOG);
         } finally {
             // Threads and processes that a test left behind must not outlive the job.

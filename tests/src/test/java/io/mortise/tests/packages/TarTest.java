@@ -68,8 +68,7 @@ final class TarTest {
         assertThat(Files.size(archive)).isLessThan(100_000_000);
 
         try (var broker = new BrokerProcess(home, folder, "").start()) {
-            // The broker decompresses each batch, so this loads the native libraries that were
-            // kept.
+            // The broker decompresses each batch, which loads the native libraries.
             for (String codec : List.of("zstd", "lz4", "snappy")) {
                 Command.shell(
                         "seq 1000 | sed s/.*/compressible/ | kcat -P -b $1 -t words -z $2",
@@ -79,7 +78,7 @@ final class TarTest {
             assertThat(Command.shell("kcat -C -q -e -b $1 -t words", broker.bootstrap()).lines())
                     .hasSize(3_000)
                     .containsOnly("compressible");
-            assertThatThrownBy(() -> broker.launcher("plugin", "install", "connector-redis"))
+            assertThatThrownBy(() -> broker.launcher("plugin", "install", "connector-example"))
                     .hasMessageContaining("installed without the optional connectors");
         }
     }

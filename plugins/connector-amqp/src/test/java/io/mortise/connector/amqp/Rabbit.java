@@ -11,41 +11,28 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 
 import io.mortise.connector.testing.RabbitServer;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
+import io.mortise.connector.testing.SharedServer;
 
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The one RabbitMQ of all tests here, and an application that uses it. */
-final class Rabbit implements BeforeAllCallback {
+final class Rabbit extends SharedServer<RabbitServer> {
     static final int MAX_MESSAGE_BYTES = 100_000;
 
     private static final AtomicInteger QUEUES = new AtomicInteger();
-    private @Nullable RabbitServer server;
 
     interface Work {
         void on(Channel channel) throws Exception;
     }
 
-    @Override
-    public void beforeAll(ExtensionContext context) throws Exception {
-        var store = context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL);
-        server = store.get(Rabbit.class, RabbitServer.class);
-        if (server == null) {
-            server = new RabbitServer("max_message_size = " + MAX_MESSAGE_BYTES);
-            store.put(Rabbit.class, server);
-        }
-    }
-
-    RabbitServer server() {
-        return Objects.requireNonNull(server);
+    Rabbit() {
+        super(
+                RabbitServer.class,
+                () -> new RabbitServer("max_message_size = " + MAX_MESSAGE_BYTES));
     }
 
     /** The URI, and more settings as name and value. */

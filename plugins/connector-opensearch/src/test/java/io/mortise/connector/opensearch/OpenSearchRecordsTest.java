@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.mortise.connector.opensearch.mapping.ActionMapper;
 import io.mortise.connector.opensearch.sink.OpenSearchSink;
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.connector.testing.SharedServer;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
@@ -18,10 +19,9 @@ import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SinkRun;
 
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.InetAddress;
@@ -39,17 +39,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** What records become in OpenSearch. */
 class OpenSearchRecordsTest {
     private static int made;
-    private static OpenSearchServer server;
 
-    @BeforeAll
-    static void startServer() throws Exception {
-        server = new OpenSearchServer();
-    }
+    @RegisterExtension
+    static final SharedServer<OpenSearchServer> OPENSEARCH =
+            new SharedServer<>(OpenSearchServer.class, OpenSearchServer::new);
 
-    @AfterAll
-    static void stopServer() throws Exception {
-        server.close();
-    }
+    private final OpenSearchServer server = OPENSEARCH.server();
 
     private String topic;
 

@@ -5,11 +5,11 @@ package io.mortise.connector.opensearch;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.opensearch.sink.OpenSearchSink;
+import io.mortise.connector.testing.SharedServer;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,17 +18,12 @@ import java.util.Map;
 
 /** The sink as every sink. */
 class OpenSearchSinkTest extends SinkConnectorTck {
-    private static OpenSearchServer server;
 
-    @BeforeAll
-    static void startServer() throws Exception {
-        server = new OpenSearchServer();
-    }
+    @RegisterExtension
+    static final SharedServer<OpenSearchServer> OPENSEARCH =
+            new SharedServer<>(OpenSearchServer.class, OpenSearchServer::new);
 
-    @AfterAll
-    static void stopServer() throws Exception {
-        server.close();
-    }
+    private final OpenSearchServer server = OPENSEARCH.server();
 
     @Override
     protected SinkConnector connector() {

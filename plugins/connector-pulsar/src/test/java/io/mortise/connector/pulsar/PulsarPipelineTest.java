@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.connector.testing.SharedServer;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.pulsar.client.api.Message;
@@ -15,9 +16,8 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.Reader;
 import org.apache.pulsar.client.api.Schema;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,19 +29,13 @@ import java.util.concurrent.TimeUnit;
 
 /** Records to Pulsar and back, each once, though broker and Pulsar are started again. */
 class PulsarPipelineTest {
-    private static PulsarServer pulsar;
+    @RegisterExtension
+    static final SharedServer<PulsarServer> PULSAR =
+            new SharedServer<>(PulsarServer.class, PulsarServer::new);
+
+    private final PulsarServer pulsar = PULSAR.server();
 
     @TempDir private Path data;
-
-    @BeforeAll
-    static void start() throws Exception {
-        pulsar = new PulsarServer();
-    }
-
-    @AfterAll
-    static void end() throws Exception {
-        pulsar.close();
-    }
 
     @Test
     void recordsGoToPulsarOnce() throws Exception {
@@ -151,7 +145,7 @@ class PulsarPipelineTest {
         }
     }
 
-    private static void send(String topic, int from, int to) throws Exception {
+    private void send(String topic, int from, int to) throws Exception {
         try (PulsarClient client = PulsarClient.builder().serviceUrl(pulsar.url()).build();
                 Producer<byte[]> producer = client.newProducer().topic(topic).create()) {
             for (int i = from; i < to; i++) {
@@ -164,7 +158,7 @@ class PulsarPipelineTest {
         }
     }
 
-    private static List<String> values(String topic, int count) throws Exception {
+    private List<String> values(String topic, int count) throws Exception {
         List<String> values = new ArrayList<>();
         try (PulsarClient client = PulsarClient.builder().serviceUrl(pulsar.url()).build();
                 Reader<byte[]> reader =

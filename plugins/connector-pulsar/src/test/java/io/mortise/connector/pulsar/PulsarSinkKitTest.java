@@ -4,6 +4,7 @@ package io.mortise.connector.pulsar;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.connector.testing.SharedServer;
 import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,6 +33,11 @@ import java.util.regex.Pattern;
 /** The kit's rules, exactly once, into topics of two partitions. */
 class PulsarSinkKitTest extends SinkConnectorTck {
     private static final Pattern ID = Pattern.compile("\"id\":(\\d+)");
+
+    @RegisterExtension
+    static final SharedServer<PulsarServer> PULSAR =
+            new SharedServer<>(PulsarServer.class, PulsarServer::new);
+
     private static PulsarServer pulsar;
     private static PulsarClient client;
 
@@ -39,14 +46,13 @@ class PulsarSinkKitTest extends SinkConnectorTck {
 
     @BeforeAll
     static void start() throws Exception {
-        pulsar = new PulsarServer();
+        pulsar = PULSAR.server();
         client = PulsarClient.builder().serviceUrl(pulsar.url()).build();
     }
 
     @AfterAll
     static void end() throws Exception {
         client.shutdown();
-        pulsar.close();
     }
 
     @BeforeEach

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.connector.testing.SharedServer;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.connector.SourceConnectorTck;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,10 @@ import java.util.concurrent.TimeUnit;
 
 /** The kit's rules, with messages that lie in batches. */
 class PulsarSourceKitTest extends SourceConnectorTck {
+    @RegisterExtension
+    static final SharedServer<PulsarServer> PULSAR =
+            new SharedServer<>(PulsarServer.class, PulsarServer::new);
+
     private static PulsarServer pulsar;
     private static PulsarClient client;
 
@@ -34,14 +40,13 @@ class PulsarSourceKitTest extends SourceConnectorTck {
 
     @BeforeAll
     static void start() throws Exception {
-        pulsar = new PulsarServer();
+        pulsar = PULSAR.server();
         client = PulsarClient.builder().serviceUrl(pulsar.url()).build();
     }
 
     @AfterAll
     static void end() throws Exception {
         client.shutdown();
-        pulsar.close();
     }
 
     @BeforeEach

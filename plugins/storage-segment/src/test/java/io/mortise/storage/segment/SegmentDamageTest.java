@@ -25,6 +25,7 @@ import io.mortise.spi.testing.EngineHarness;
 import io.mortise.spi.testing.TestBatches;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer.Operation;
+import io.mortise.storage.segment.file.Frame;
 
 import org.junit.jupiter.api.Test;
 
@@ -135,6 +136,33 @@ class SegmentDamageTest {
         flip(own, find(own, 20) + 70_000);
         open();
         assertServesAllBut(20);
+        engine.close();
+    }
+
+    @Test
+    void aFrameBehindATornTailDoesNotReturnAfterLaterDamage() throws IOException {
+        String commit = "commit/0000000001.commit";
+        var otherId = new LogId(TenantId.DEFAULT, new TopicId(new UUID(80, 2)), 1, 1);
+        write(500);
+        LogStorage other = engine.openLog(otherId, 1, LogConfig.of(Durability.DISK));
+        written.put(40L, TestBatches.append(log, 1, 1, 500, 40));
+        engine.flush();
+        engine.force();
+        written.put(41L, TestBatches.append(log, 1, 1, 500, 41));
+        TestBatches.append(other, 1, 1, 500, 0);
+        engine.flush();
+        engine.force();
+        harness.crash();
+        // The first frame of the last round did not reach the disk, but the second one did.
+        files.damage(commit, find(commit, 41) - Frame.SIZE, new byte[Frame.SIZE]);
+        engine = harness.open();
+        assertThat(engine.openLog(otherId, 1, LogConfig.of(Durability.DISK)).endOffset()).isZero();
+        harness.crash();
+
+        flip(commit, find(commit, 40) + 300);
+        engine = harness.open();
+
+        assertThat(engine.openLog(otherId, 1, LogConfig.of(Durability.DISK)).endOffset()).isZero();
         engine.close();
     }
 

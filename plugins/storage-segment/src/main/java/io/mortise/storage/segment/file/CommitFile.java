@@ -223,7 +223,9 @@ public final class CommitFile implements FrameFile {
 
     /**
      * Visits all frames. What fails its CRC and was durable once is passed over, to the next frame
-     * that passes; the rest is a torn tail.
+     * that passes; the rest is a torn tail. If that tail contains intact frames, the file is
+     * truncated before them, which the caller must force. Otherwise a later scan that skips a
+     * damaged frame could find them, and they would replace what was appended in the meantime.
      *
      * @param durable the file was durable at least up to here
      * @param end no frame lies past this
@@ -242,6 +244,9 @@ public final class CommitFile implements FrameFile {
             long next = frames.behind(at);
             boolean damaged = at < durable || (next >= 0 && frames.provesDurable(next, at));
             if (!damaged) {
+                if (next >= 0) {
+                    shared.file().truncate(at);
+                }
                 return at;
             }
             long to = next >= 0 ? next : durable;

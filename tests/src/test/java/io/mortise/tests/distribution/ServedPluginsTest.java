@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
@@ -59,8 +60,10 @@ class ServedPluginsTest {
     private static final int SETTLED = 5; // cycles, after which nothing may grow
     private static final int SERVED = 1_000;
 
-    /** Each costs a slow hash, on purpose: all of them only in the long run. */
-    private static final int LOGINS = DEEP ? 1_000 : 20;
+    private static final int LOGINS = DEEP ? 1_000 : 100;
+
+    /** Each of these costs a slow hash. The other logins use a generated secret. */
+    private static final int PASSWORD_LOGINS = 5;
 
     private static final long MOST_MORE_BYTES = 8L << 20;
     private static final String CONFIG =
@@ -102,6 +105,8 @@ class ServedPluginsTest {
             postgres.execute("CREATE TABLE rows (id text NOT NULL, cycle integer NOT NULL)");
             createTopic(broker, "rows");
             createTopic(broker, "records");
+            String user = administer(broker, "PUT", "/api/v1/users/device", "{\"generate\": true}");
+            String secret = new ObjectMapper().readTree(user).required("secret").asText();
             long heap = 0;
             long metaspace = 0;
             for (int cycle = 1; cycle <= CYCLES; cycle++) {
@@ -112,7 +117,7 @@ class ServedPluginsTest {
                 comeAndGo(broker, "auth-jwt");
                 fillTable(broker, postgres, cycle);
                 comeAndGo(broker, "connector-jdbc");
-                logIn(broker, cycle);
+                logIn(broker, cycle, secret);
                 comeAndGo(broker, "auth-builtin");
                 ask(broker);
                 comeAndGo(broker, "admin-http");
@@ -204,10 +209,13 @@ class ServedPluginsTest {
      * Each with a client identifier of its own, so that the authenticator is asked each time. One
      * is wrong: after many refusals from one address the next ones take seconds.
      */
-    private static void logIn(EmbeddedBroker broker, int cycle) throws IOException {
+    private static void logIn(EmbeddedBroker broker, int cycle, String secret) throws IOException {
         for (int i = 0; i < LOGINS; i++) {
             boolean right = i > 0;
-            byte[] answer = connect(broker, cycle + "-" + i, right ? "change-me" : "guess");
+            byte[] answer =
+                    i < PASSWORD_LOGINS
+                            ? connect(broker, cycle + "-" + i, "ann", right ? "change-me" : "guess")
+                            : connect(broker, cycle + "-" + i, "device", secret);
             assertThat(answer).containsExactly(0x20, 2, 0, right ? 0 : 4);
         }
     }
@@ -276,7 +284,7 @@ class ServedPluginsTest {
                 "{\"name\": \"" + name + "\", \"partitions\": 1}");
     }
 
-    private static void administer(EmbeddedBroker broker, String method, String path, String body)
+    private static String administer(EmbeddedBroker broker, String method, String path, String body)
             throws Exception {
         Administration.Response response =
                 broker.administration()
@@ -289,17 +297,20 @@ class ServedPluginsTest {
                                         body.getBytes(UTF_8)))
                         .toCompletableFuture()
                         .get(60, TimeUnit.SECONDS);
-        assertThat(response.status()).as(new String(response.body(), UTF_8)).isBetween(200, 299);
+        String answer = new String(response.body(), UTF_8);
+        assertThat(response.status()).as(answer).isBetween(200, 299);
+        return answer;
     }
 
     /** MQTT 3.1.1, 3.1: Clean Session, user name and password; returns the CONNACK. */
-    private static byte[] connect(EmbeddedBroker broker, String clientId, String password)
+    private static byte[] connect(
+            EmbeddedBroker broker, String clientId, String user, String password)
             throws IOException {
         ByteArrayOutputStream packet = new ByteArrayOutputStream();
         prefixed(packet, "MQTT");
         packet.writeBytes(new byte[] {4, (byte) 0xC2, 0, 60});
         prefixed(packet, clientId);
-        prefixed(packet, "ann");
+        prefixed(packet, user);
         prefixed(packet, password);
         try (Socket socket = new Socket("127.0.0.1", broker.port("mqtt"))) {
             socket.setSoTimeout(30_000);

@@ -258,11 +258,33 @@ final class DifferentialTest {
                                     .map(it -> it.producerId() + "@" + it.firstOffset())
                                     .toList());
             long timestamp = TIME + random.nextLong(Math.max(1, time - TIME + 100));
-            assertThat(ours.offsetFor(timestamp)).isEqualTo(theirs.offsetFor(timestamp));
+            assertThat(ours.offsetFor(timestamp)).isEqualTo(expectedOffsetFor(timestamp));
             long greatest = theirs.offsetFor(MAX_TIMESTAMP);
             if (greatest >= 0 || theirs.end() == 0) {
                 assertThat(ours.offsetOfMaxTimestamp()).isEqualTo(greatest);
             } // Kafka finds nothing where a batch that compaction emptied had the greatest
+        }
+
+        /**
+         * Kafka searches only the first segment with a large enough timestamp. It finds nothing if
+         * that timestamp belongs to a batch that compaction has emptied, so its records are
+         * scanned.
+         */
+        private long expectedOffsetFor(long timestamp) {
+            long found = theirs.offsetFor(timestamp);
+            if (found >= 0) {
+                return found;
+            }
+            for (RecordBatch batch : theirs.batches()) {
+                if (batch.maxTimestamp() >= timestamp) {
+                    for (Record record : batch) {
+                        if (record.timestamp() >= timestamp) {
+                            return record.offset();
+                        }
+                    }
+                }
+            }
+            return -1;
         }
 
         /** Ends what is open first: the two choose differently where to stop before it. */

@@ -389,6 +389,7 @@ final class History implements World {
         history.observe(partition);
         long offset = history.drawBase(random.nextInt(1_000));
         int now = lives;
+        history.startRequested(offset);
         partition.advanceStart(
                 offset,
                 loop(0),

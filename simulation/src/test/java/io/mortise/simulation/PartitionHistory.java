@@ -44,6 +44,7 @@ final class PartitionHistory {
     private int epoch = -1;
     private long end;
     private long start;
+    private long requestedStart;
     private long promised;
     private boolean forgetful;
 
@@ -148,8 +149,16 @@ final class PartitionHistory {
         forgetful = true; // a producer may be known by that batch alone
     }
 
-    /** What said where the log starts may be among what was damaged: deleted records come back. */
+    /**
+     * What said where the log starts may be among what was damaged: deleted records come back, or
+     * are refused if their file is gone.
+     */
     void startMayBeLost() {
+        long deletedBelow = Math.max(start, requestedStart);
+        if (deletedBelow > 0) {
+            damaged.add(new long[] {0, deletedBelow});
+            forgetful = true;
+        }
         start = 0;
     }
 
@@ -248,6 +257,10 @@ final class PartitionHistory {
         }
         promised = Math.max(promised, entry.end());
         acknowledged.add(entry.crc());
+    }
+
+    void startRequested(long offset) {
+        requestedStart = Math.max(requestedStart, offset);
     }
 
     /** Everything below is deleted, and stays so. */

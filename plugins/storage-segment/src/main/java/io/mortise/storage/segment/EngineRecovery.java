@@ -179,6 +179,7 @@ final class EngineRecovery implements CommitFile.Visitor {
             long durable = known == null ? forced : known;
             forcedEnd = durable;
             long valid = file.scan(durable, end, this);
+            file.provenEnd = forcedEnd;
             if (last) {
                 Rewrite.force(file.shared().file(), Math.min(forcedEnd, valid), valid);
             }

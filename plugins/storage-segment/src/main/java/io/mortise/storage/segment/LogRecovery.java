@@ -11,6 +11,7 @@ import io.mortise.storage.segment.Overlay.Piece;
 import io.mortise.storage.segment.file.BatchSearch;
 import io.mortise.storage.segment.file.BatchWalk;
 import io.mortise.storage.segment.file.Checkpoint.Cut;
+import io.mortise.storage.segment.file.CommitFile;
 import io.mortise.storage.segment.file.EpochRuns;
 import io.mortise.storage.segment.file.ExtentFile;
 import io.mortise.storage.segment.file.ExtentFile.Name;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 
 /**
@@ -228,7 +230,7 @@ final class LogRecovery implements Runnable {
         if (cursor >= seed.voidFrom) {
             return false;
         }
-        return (file != null && (belowStart() || damagedBytes())) || lostFrame();
+        return (file != null && (belowStart() || damagedBytes())) || lostFrame() || lostStart();
     }
 
     /** Between two frames of the log one was lost whose header does not say whose it was. */
@@ -251,6 +253,52 @@ final class LogRecovery implements Runnable {
             }
         }
         return false;
+    }
+
+    /**
+     * Continues behind a gap where the first files of the log were. They were deleted when the
+     * start was moved, and the frame that recorded the new start was lost afterwards. Data behind
+     * the gap that is known to have been durable distinguishes this from the end of the log.
+     */
+    private boolean lostStart() throws IOException {
+        if (cursor < seed.startOffset || log.extents.stream().anyMatch(it -> it.hasFile)) {
+            return false;
+        }
+        Map.Entry<Long, Found> after = seed.frames.higherEntry(cursor);
+        if (!(after != null && wasForced(after.getValue())) && !followed()) {
+            return false;
+        }
+        Long nextBase = bases.higher(cursor);
+        long end =
+                Math.min(
+                        after == null ? Long.MAX_VALUE : after.getKey(),
+                        nextBase == null ? Long.MAX_VALUE : nextBase);
+        damaged(new Name(seed.number, cursor).path(), cursor, end);
+        if (log.extents.isEmpty()) {
+            seed.startOffset = end;
+            log.startOffset = end;
+            cursor = end;
+        } else {
+            // One byte is no batch, so readers are refused the range.
+            Found before = Objects.requireNonNull(seed.frames.lowerEntry(cursor)).getValue();
+            overlay(
+                    new Found(
+                            before.file(),
+                            before.filePosition(),
+                            1,
+                            cursor,
+                            end,
+                            0,
+                            EpochRuns.UNKNOWN,
+                            -1),
+                    0);
+        }
+        return true;
+    }
+
+    private static boolean wasForced(Found frame) {
+        return !(frame.file() instanceof CommitFile commit)
+                || frame.filePosition() < commit.provenEnd;
     }
 
     /**

@@ -28,6 +28,8 @@ import io.mortise.spi.testing.VolatileFileLayer.Operation;
 import io.mortise.storage.segment.file.Frame;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -164,6 +166,36 @@ class SegmentDamageTest {
 
         assertThat(engine.openLog(otherId, 1, LogConfig.of(Durability.DISK)).endOffset()).isZero();
         engine.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 500", "500, 100000", "100000, 500", "100000, 100000"})
+    void losingTheRecordOfANewStartKeepsTheRecordsBehindIt(int firstBytes, int laterBytes)
+            throws IOException {
+        engine = harness.open();
+        log = engine.openLog(ID, 1, new LogConfig(Durability.DISK, 100_000, 0));
+        for (int bytes :
+                new int[] {firstBytes, 100_000, laterBytes, laterBytes, laterBytes, laterBytes}) {
+            written.put(log.endOffset(), TestBatches.append(log, 1, 1, bytes, written.size()));
+            engine.flush();
+            engine.force();
+        }
+        String commit = "commit/0000000001.commit";
+        byte[] beforeTheNewStart = files.bytes(commit);
+        log.advanceStart(3);
+        assertThat(files.exists("extents/1-1.extent")).isFalse();
+        harness.kill();
+        files.damage(commit, 0, beforeTheNewStart);
+
+        for (int start = 0; start < 2; start++) {
+            open();
+            assertThat(log.endOffset()).isEqualTo(6);
+            assertThat(log.startOffset()).isLessThanOrEqualTo(3);
+            for (long offset = 3; offset < 6; offset++) {
+                assertServes(offset);
+            }
+            engine.close();
+        }
     }
 
     @Test

@@ -49,6 +49,9 @@ public final class CommitFile implements FrameFile {
     /** Where it ends, once it no longer grows. */
     public long end;
 
+    /** Of a file found at start: up to where something proves that it was forced. */
+    public long provenEnd;
+
     private CommitFile(long number, long salt, SharedFile shared) {
         this.number = number;
         this.salt = salt;

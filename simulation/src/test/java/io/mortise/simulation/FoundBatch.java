@@ -84,8 +84,10 @@ record FoundBatch(int position, int size, long base, long end, int crc, int fram
         long durable = 0;
         int at = FILE_HEADER;
         while (at + FRAME_HEADER <= bytes.limit() && bytes.getInt(at + FRAME_PAYLOAD) >= 0) {
-            if (bytes.get(at + FRAME_TYPE) != 0) {
-                durable = Math.max(durable, bytes.getLong(at + FRAME_DURABLE));
+            long claimed = bytes.getLong(at + FRAME_DURABLE);
+            // A real frame claims nothing beyond itself; the bytes of a misdirected write may.
+            if (bytes.get(at + FRAME_TYPE) != 0 && claimed <= at) {
+                durable = Math.max(durable, claimed);
             }
             at = endOf(bytes, at);
         }

@@ -1,6 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -13,6 +14,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
 
 /**
  * Removes the native libraries for platforms other than Linux on x86_64 and aarch64 from all jars
@@ -40,6 +44,7 @@ public final class StripNatives {
     /** Returns true if the jar was changed. Unchanged entries are copied without recompression. */
     private static boolean strip(Path jar) throws IOException {
         boolean changed = false;
+        boolean nestedChanged = false;
         // Nested jars are stored uncompressed, as the build stores them.
         try (FileSystem zip = FileSystems.newFileSystem(jar, Map.of("noCompression", true))) {
             for (Path entry : filesIn(zip.getPath("/"))) {
@@ -48,11 +53,32 @@ public final class StripNatives {
                     Files.delete(entry);
                     changed = true;
                 } else if (name.endsWith(".jar")) {
-                    changed |= stripNested(entry);
+                    nestedChanged |= stripNested(entry);
                 }
             }
         }
-        return changed;
+        if (nestedChanged) {
+            rewrite(jar);
+        }
+        return changed || nestedChanged;
+    }
+
+    /**
+     * The zip file system writes the size of an uncompressed entry after its data, which {@link
+     * java.util.zip.ZipInputStream} cannot read. This writes it before the data.
+     */
+    private static void rewrite(Path jar) throws IOException {
+        Path copy = jar.resolveSibling(jar.getFileName() + ".new");
+        try (var in = new ZipFile(jar.toFile());
+                var out =
+                        new ZipOutputStream(
+                                new BufferedOutputStream(Files.newOutputStream(copy)))) {
+            for (ZipEntry entry : in.stream().toList()) {
+                out.putNextEntry(new ZipEntry(entry));
+                in.getInputStream(entry).transferTo(out);
+            }
+        }
+        Files.move(copy, jar, StandardCopyOption.REPLACE_EXISTING);
     }
 
     private static boolean stripNested(Path entry) throws IOException {

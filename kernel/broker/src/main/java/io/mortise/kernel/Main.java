@@ -40,10 +40,19 @@ public final class Main {
             List.of("start", "train", "check", "verify", "restore");
     private static final List<String> OPTIONS = List.of("--conf", "--data", "--plugins");
 
+    /**
+     * A virtual thread that waits during class initialization keeps its carrier thread. With one
+     * carrier per processor, a few connectors that start together can block all of them for good.
+     */
+    private static final int MIN_CARRIER_THREADS = 16;
+
     private Main() {}
 
     /** Runs until it is told to end. */
     public static void main(String[] arguments) {
+        int carriers = Math.max(MIN_CARRIER_THREADS, Runtime.getRuntime().availableProcessors());
+        System.getProperties()
+                .putIfAbsent("jdk.virtualThreadScheduler.parallelism", Integer.toString(carriers));
         System.setProperty("java.util.logging.manager", PatientLogging.class.getName());
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, thrown) ->

@@ -91,9 +91,23 @@ final class TarTest {
         Set<String> platforms = new TreeSet<>();
         for (String jar : Command.shell("find \"$1\" -name '*.jar'", folder).split("\n")) {
             findPlatforms(Path.of(jar), platforms);
+            if (jar.contains("protocol-kafka")) {
+                assertThat(streamedNames(Path.of(jar))).anyMatch(it -> it.startsWith("lib/zstd"));
+            }
         }
 
         assertThat(platforms).containsExactly("Linux aarch64", "Linux x86_64");
+    }
+
+    /** Lists a jar as tools do that read it from a stream. */
+    private static List<String> streamedNames(Path jar) throws IOException {
+        List<String> names = new ArrayList<>();
+        try (var zip = new ZipInputStream(new BufferedInputStream(Files.newInputStream(jar)))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                names.add(entry.getName());
+            }
+        }
+        return names;
     }
 
     /** Reads the platform from each native library's header rather than from its name. */

@@ -102,6 +102,8 @@ security:
   # Clients that show no credential: let in, and judged by the rules. Must be false to listen beyond loopback, and there
   # must be a user. A file users.yaml beside this one adds users and rules at start: see docs/administration/users-and-rules.md.
 #  anonymous: true
+  # With "authoritative", each start also removes the users and rules that users.yaml does not have, and resets passwords.
+#  usersFile: additive
   # Whether plugins that did not come with the broker must be signed by a key in keys/ beside this file (NAME.pem). A
   # signature that fits no key there is refused in any case: see docs/administration/plugins.md.
 #  requireSignedPlugins: false

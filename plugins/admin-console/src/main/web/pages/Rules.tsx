@@ -83,8 +83,8 @@ export function Rules() {
         ” is deleted. That counts at once, also for connected clients.
       </>,
       async () => {
-        await change("DELETE", path`/rules/${rule.id}`);
-        return "Deleted the rule";
+        const { warning } = await change<{ warning?: string }>("DELETE", path`/rules/${rule.id}`);
+        return `Deleted the rule${warning ? `. But ${warning}.` : ""}`;
       },
     );
   return (

@@ -93,8 +93,8 @@ export function Users() {
         can no longer log in, and its connections are closed.
       </>,
       async () => {
-        await change("DELETE", path`/users/${name}`);
-        return `Deleted user ${name}`;
+        const { warning } = await change<{ warning?: string }>("DELETE", path`/users/${name}`);
+        return `Deleted user ${name}${warning ? `. But ${warning}.` : ""}`;
       },
     );
   const actions = (user: User) => (

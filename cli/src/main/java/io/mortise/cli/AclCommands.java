@@ -108,7 +108,7 @@ final class AclCommands {
             if (patternType != null) {
                 body.put("patternType", patternType.toUpperCase(Locale.ROOT));
             }
-            JsonNode answer = broker.send("POST", "/rules", body);
+            JsonNode answer = showWarning(broker.send("POST", "/rules", body));
             for (JsonNode rule : answer.path("rules")) {
                 said(rule);
             }
@@ -135,7 +135,7 @@ final class AclCommands {
         @Override
         void run(ControlClient broker) {
             for (String id : ids) {
-                broker.delete("/rules/" + encoded(id));
+                showWarning(broker.delete("/rules/" + encoded(id)));
                 out().println("rule " + id + " is removed");
             }
         }

@@ -64,6 +64,16 @@ abstract class BrokerCommand implements Callable<Integer> {
         return spec.commandLine().getErr();
     }
 
+    /** Prints the warning of a response, if it has one, and returns the response. */
+    final JsonNode showWarning(JsonNode response) {
+        if (response.hasNonNull("warning")) {
+            PrintWriter err = Printable.writer(plainErr());
+            err.println("warning: " + text(response, "warning"));
+            err.flush();
+        }
+        return response;
+    }
+
     /** A part of a path or a query's value. */
     static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");

@@ -104,7 +104,7 @@ final class UserCommands {
             if (role != null) {
                 putRole(body, role);
             }
-            JsonNode answer = broker.send("PUT", "/users/" + encoded(name), body);
+            JsonNode answer = showWarning(broker.send("PUT", "/users/" + encoded(name), body));
             out().println("user '" + name + "' is set");
             if (generate) {
                 out().println("secret: " + text(answer, "secret") + " (not shown again)");
@@ -170,7 +170,7 @@ final class UserCommands {
         void run(ControlClient broker) {
             var body = ControlClient.MAPPER.createObjectNode();
             putRole(body, role);
-            broker.send("PUT", "/users/" + encoded(name), body);
+            showWarning(broker.send("PUT", "/users/" + encoded(name), body));
             out().println("user '" + name + "' has the role " + role);
         }
     }
@@ -202,7 +202,7 @@ final class UserCommands {
             } else {
                 body.put("generateSigningSecret", true);
             }
-            JsonNode answer = broker.send("PUT", "/users/" + encoded(name), body);
+            JsonNode answer = showWarning(broker.send("PUT", "/users/" + encoded(name), body));
             out().println("user '" + name + "' has " + (remove ? "no" : "a") + " signing secret");
             if (answer.has("signingSecret")) {
                 out().println("secret: " + text(answer, "signingSecret") + " (not shown again)");
@@ -220,7 +220,7 @@ final class UserCommands {
 
         @Override
         void run(ControlClient broker) {
-            broker.delete("/users/" + encoded(name));
+            showWarning(broker.delete("/users/" + encoded(name)));
             out().println("user '" + name + "' is removed");
         }
     }

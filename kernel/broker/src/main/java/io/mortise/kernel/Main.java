@@ -106,8 +106,9 @@ public final class Main {
 
     private static int check(Map<String, Path> directories) throws IOException, ConfigException {
         ConfigDirectory conf = conf(directories);
-        List<String> idle = builder(directories).check();
         UsersFile users = conf.users();
+        var builder = builder(directories);
+        List<String> idle = (users == null ? builder : builder.users(users)).check();
         idle.forEach(System.out::println);
         boolean there = Files.exists(conf.file());
         System.out.println(

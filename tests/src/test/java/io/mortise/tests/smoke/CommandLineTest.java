@@ -188,6 +188,10 @@ class CommandLineTest {
         assertThat(mortise("plugin", "start", "connector-jdbc")).isZero();
         assertThat(mortise(with(create, settings.toString()))).as(err.toString()).isZero();
         assertThat(out.toString()).contains("RETRYING: topic orders does not exist (yet)");
+        assertThat(mortise("connector", "pause", "orders")).isZero();
+        assertThat(mortise("connector", "status", "orders")).isZero();
+        assertThat(out.toString()).contains("PAUSED");
+        assertThat(mortise("connector", "resume", "orders")).isZero();
         assertThat(mortise("connector", "update", "orders", "--set", "insert.mode=upsrt"))
                 .isEqualTo(1);
         assertThat(err.toString()).contains("insert.mode");

@@ -160,6 +160,9 @@ public final class ConnectorRoutes {
     private Object pause(AdminCall call, boolean paused) {
         String name = call.variable("name");
         connectors.pause(name, paused).toCompletableFuture().join();
+        if (paused) {
+            connectors.awaitPaused(name);
+        }
         return row(name);
     }
 

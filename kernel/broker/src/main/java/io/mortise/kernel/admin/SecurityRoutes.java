@@ -6,10 +6,11 @@ import static java.util.stream.Collectors.toSet;
 
 import io.mortise.kernel.config.ClientResources;
 import io.mortise.kernel.config.Role;
+import io.mortise.kernel.config.RuleValidator;
 import io.mortise.kernel.security.AccessRules;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.Roles;
-import io.mortise.kernel.security.RuleFaults;
+import io.mortise.kernel.security.UsersFileWarnings;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.security.AccessRule;
@@ -40,18 +41,28 @@ public final class SecurityRoutes {
     private final AccessRules rules;
     private final Roles roles;
     private final BrokerSecurity security;
+    private final UsersFileWarnings warnings;
 
-    private SecurityRoutes(UserStore users, AccessRules rules, BrokerSecurity security) {
+    private SecurityRoutes(
+            UserStore users,
+            AccessRules rules,
+            BrokerSecurity security,
+            UsersFileWarnings warnings) {
         this.users = users;
         this.rules = rules;
         this.roles = new Roles(rules);
         this.security = security;
+        this.warnings = warnings;
     }
 
     /** Adds the routes. */
     public static void add(
-            AdminRouter router, UserStore users, AccessRules rules, BrokerSecurity security) {
-        SecurityRoutes routes = new SecurityRoutes(users, rules, security);
+            AdminRouter router,
+            UserStore users,
+            AccessRules rules,
+            BrokerSecurity security,
+            UsersFileWarnings warnings) {
+        SecurityRoutes routes = new SecurityRoutes(users, rules, security, warnings);
         router.route("GET", "/users", Right.JUDGED_BY_HANDLER, routes::listUsers);
         router.route("PUT", "/users/{name}", Right.JUDGED_BY_HANDLER, routes::putUser);
         router.route(
@@ -134,6 +145,14 @@ public final class SecurityRoutes {
             roles.give(call.tenant(), name, role).toCompletableFuture().join();
         }
         answer.put("first", open);
+        return withWarning(answer, warnings.userChanged(call.tenant(), name));
+    }
+
+    private static Map<String, Object> withWarning(
+            Map<String, Object> answer, @Nullable String warning) {
+        if (warning != null) {
+            answer.put("warning", warning);
+        }
         return answer;
     }
 
@@ -201,9 +220,10 @@ public final class SecurityRoutes {
         return made;
     }
 
-    private @Nullable Object removeUser(AdminCall call) {
-        users.remove(call.tenant(), call.variable("name")).toCompletableFuture().join();
-        return null;
+    private Object removeUser(AdminCall call) {
+        String name = call.variable("name");
+        users.remove(call.tenant(), name).toCompletableFuture().join();
+        return withWarning(new LinkedHashMap<>(), warnings.userRemoved(call.tenant(), name));
     }
 
     private Object listRules(AdminCall call) {
@@ -228,10 +248,6 @@ public final class SecurityRoutes {
         List<AccessRule> added = rules(call);
         for (AccessRule rule : added) {
             call.require(Operation.ALTER, ResourceType.USER, user(rule));
-            String fault = RuleFaults.find(rule);
-            if (fault != null) {
-                throw AdminCall.invalid(fault);
-            }
         }
         boolean open = security.isOpen();
         rules.change(List.of(), added).toCompletableFuture().join();
@@ -242,7 +258,7 @@ public final class SecurityRoutes {
             answer.put("rules", added.stream().map(SecurityRoutes::row).toList());
         }
         answer.put("first", open);
-        return answer;
+        return withWarning(answer, warnings.rulesAdded(added));
     }
 
     /** One, or for the resource {@code all} one for each kind that clients use. */
@@ -266,38 +282,39 @@ public final class SecurityRoutes {
     private static AccessRule rule(AdminCall call, AdminCall.Body body, ResourceType resource) {
         String host = body.optional("host");
         String pattern = body.text("pattern");
-        if (!body.has("patternType") && pattern.length() > 1 && pattern.indexOf('*') >= 0) {
-            throw AdminCall.invalid(
-                    "pattern '"
-                            + pattern
-                            + "': only '*' alone stands for every name. Say with the pattern type"
-                            + " what is meant: 'prefix' for what names begin with, 'filter' for an"
-                            + " MQTT topic filter, 'literal' if the name has a '*' in it");
-        }
+        AccessRule rule;
         try {
-            return AccessRule.of(
-                    call.tenant(),
-                    body.choice("effect", AccessRule.Effect.class, AccessRule.Effect.ALLOW),
-                    body.text("principal"),
-                    host == null ? "*" : host,
-                    resource,
-                    body.choice(
-                            "patternType", PatternType.class, PatternType.of(resource, pattern)),
-                    pattern,
-                    body.choice("operation", Operation.class, Operation.ALL));
+            rule =
+                    AccessRule.of(
+                            call.tenant(),
+                            body.choice("effect", AccessRule.Effect.class, AccessRule.Effect.ALLOW),
+                            body.text("principal"),
+                            host == null ? "*" : host,
+                            resource,
+                            body.choice(
+                                    "patternType",
+                                    PatternType.class,
+                                    PatternType.of(resource, pattern)),
+                            pattern,
+                            body.choice("operation", Operation.class, Operation.ALL));
         } catch (IllegalArgumentException e) {
             throw AdminCall.invalid(String.valueOf(e.getMessage()));
         }
+        String fault = RuleValidator.findFault(rule, body.has("patternType"));
+        if (fault != null) {
+            throw AdminCall.invalid(fault);
+        }
+        return rule;
     }
 
-    private @Nullable Object removeRule(AdminCall call) {
+    private Object removeRule(AdminCall call) {
         String id = call.variable("id");
         AccessRule rule = rules.find(id);
         if (rule != null) {
             call.rights().require(rule.tenant(), Operation.ALTER, ResourceType.USER, user(rule));
         }
         rules.remove(id).toCompletableFuture().join();
-        return null;
+        return withWarning(new LinkedHashMap<>(), warnings.ruleRemoved(id));
     }
 
     static Map<String, Object> row(AccessRule rule) {

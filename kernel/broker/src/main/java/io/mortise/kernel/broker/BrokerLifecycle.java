@@ -20,6 +20,7 @@ import io.mortise.kernel.admin.TopicRoutes;
 import io.mortise.kernel.backup.BackupAbout;
 import io.mortise.kernel.backup.BackupSource;
 import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorServices;
 import io.mortise.kernel.control.ControlServer;
@@ -60,6 +61,7 @@ import io.mortise.kernel.security.BrokerAccessControl;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.ListenerGuard;
 import io.mortise.kernel.security.MetadataUsers;
+import io.mortise.kernel.security.UsersFileWarnings;
 import io.mortise.kernel.security.UsersImport;
 import io.mortise.kernel.session.SessionRegistry;
 import io.mortise.kernel.state.StateCounters;
@@ -133,6 +135,7 @@ final class BrokerLifecycle implements AutoCloseable {
     BrokerLifecycle(BrokerOptions options) throws IOException, InterruptedException {
         this.options = options;
         this.config = new CurrentConfig(options);
+        options.checkUsersFile();
         try {
             this.files = new DiskFileLayer(options.data());
             this.directory = openDirectory();
@@ -397,13 +400,22 @@ final class BrokerLifecycle implements AutoCloseable {
         plugins.register(
                 new AuthenticatorActivator(environment, chain, users, listeners, anonymous));
         plugins.start(EnumSet.of(PluginKind.AUTH));
-        if (options.users() != null) {
-            int added =
-                    new UsersImport(users, new AccessRules(metadata), chain).run(options.users());
-            LOG.info("{} users came from users.yaml", added);
-        }
+        importUsers(chain);
         AdministratorImport.run(options.conf(), metadata, chain, random);
         refuseUnsafeListeners();
+    }
+
+    private void importUsers(BrokerSecurity chain) {
+        UsersFile file = options.users();
+        if (file == null) {
+            return;
+        }
+        var usersImport = new UsersImport(metadata, chain);
+        String administrator = AdministratorImport.name(options.conf());
+        switch (options.config().usersFileMode()) {
+            case ADDITIVE -> usersImport.addAndReport(file, administrator, scheduler::execute);
+            case AUTHORITATIVE -> usersImport.replaceAll(file, administrator);
+        }
     }
 
     /** A broker that strangers could reach does not start at all. */
@@ -553,8 +565,10 @@ final class BrokerLifecycle implements AutoCloseable {
                         readiness::health,
                         metrics::text);
         router.mount(requests);
-        SecurityRoutes.add(
-                router, new MetadataUsers(metadata), new AccessRules(metadata), opened(security));
+        var rules = new AccessRules(metadata);
+        var warnings =
+                new UsersFileWarnings(config::users, options.config().usersFileMode(), rules);
+        SecurityRoutes.add(router, new MetadataUsers(metadata), rules, opened(security), warnings);
         ConnectorRoutes.add(router, connectors);
         ConnectorPluginRoutes.add(router, connectors.catalog());
         String carrier = options.config().metadata().carrier().name().toLowerCase(Locale.ROOT);

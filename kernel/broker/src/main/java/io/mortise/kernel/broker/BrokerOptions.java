@@ -6,6 +6,7 @@ import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.LogsConfig;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.config.UsersFileMode;
 import io.mortise.kernel.connector.settings.SecretReferences;
 import io.mortise.kernel.partition.PartitionOptions;
 import io.mortise.kernel.plugin.BundleTrust;
@@ -13,6 +14,8 @@ import io.mortise.kernel.plugin.OfferedBundles;
 import io.mortise.kernel.plugin.TrustedKeys;
 import io.mortise.kernel.runtime.ConfinedFiles;
 import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.FileLayer;
 
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,21 @@ record BrokerOptions(
         ports = Map.copyOf(ports);
     }
 
+    /**
+     * Refuses an authoritative users.yaml that is missing or empty. It would remove all users and
+     * rules, and a broker without any allows everything.
+     */
+    void checkUsersFile() {
+        boolean empty = users == null || (users.users().isEmpty() && users.rules().isEmpty());
+        if (empty && config.usersFileMode() == UsersFileMode.AUTHORITATIVE) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "security.usersFile is 'authoritative', but users.yaml is missing or has no"
+                        + " user and no rule. That would let every client do everything. Add a user"
+                        + " to the file, or remove the setting");
+        }
+    }
+
     /** Bounds and intervals of the logs as configured. */
     PartitionOptions partitions() {
         LogsConfig logs = config.logs();
@@ -72,7 +90,7 @@ record BrokerOptions(
      * The directories that keep logs, as configured.
      *
      * @param files of the data directory
-     * @throws io.mortise.spi.RefusedException one lies in another
+     * @throws RefusedException one lies in another
      */
     LogDisks logDisks(DiskFileLayer files) {
         return new LogDisks(files, logDirectories(), aroundLogs);

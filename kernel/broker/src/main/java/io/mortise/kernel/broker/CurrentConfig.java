@@ -4,8 +4,11 @@ package io.mortise.kernel.broker;
 
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ConfigException;
+import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * What mortise.yaml says of plugins and their listeners. While the broker starts that is what was
@@ -38,6 +41,15 @@ final class CurrentConfig {
             return options.conf().config();
         } catch (ConfigException wrong) {
             throw new RefusedException(Reason.INVALID_CONFIG, String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    /** Reads users.yaml again. Returns what the start has read if the file is invalid now. */
+    @Nullable UsersFile users() {
+        try {
+            return options.conf() == null ? options.users() : options.conf().users();
+        } catch (ConfigException invalid) {
+            return options.users();
         }
     }
 }

@@ -171,7 +171,7 @@ public final class EmbeddedBroker implements AutoCloseable {
             return this;
         }
 
-        /** Users and rules to be added at start where they are not there yet. */
+        /** Users and rules to apply at start, as {@code security.usersFile} says. */
         public Builder users(UsersFile file) {
             users = file;
             return this;
@@ -222,6 +222,7 @@ public final class EmbeddedBroker implements AutoCloseable {
          */
         public List<String> check() {
             BrokerOptions options = options();
+            options.checkUsersFile();
             BrokerConfig checked = options.config();
             new ConfiguredListeners(options, checked).check();
             return new PresentPlugins(bundles, data.resolve("plugins")).check(checked);

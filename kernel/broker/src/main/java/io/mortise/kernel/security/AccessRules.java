@@ -28,7 +28,6 @@ import java.util.concurrent.CompletionStage;
 /** The rules in the metadata. Any thread. */
 public final class AccessRules {
     private static final int MAX_RULES = 100_000;
-    private static final String EVERYONE = AccessRule.USER + "*";
 
     private final Metadata metadata;
 
@@ -52,11 +51,10 @@ public final class AccessRules {
     /** The rules, of either effect, that speak of this request; in order of id. */
     public List<AccessRule> matching(
             Principal principal, String host, Operation operation, ResourceType type, String name) {
-        String own = AccessRule.USER + principal.name();
         int bit = Operations.bit(operation);
         return all(principal.tenant()).stream()
                 .filter(rule -> rule.resourceType() == type)
-                .filter(rule -> rule.principal().equals(own) || rule.principal().equals(EVERYONE))
+                .filter(rule -> RulePrincipals.appliesTo(rule, principal))
                 .filter(rule -> new RuleMatcher(List.of(rule)).matches(bit, host, null, name))
                 .toList();
     }

@@ -50,10 +50,10 @@ public final class AdministratorImport {
         }
         String password = wanted.password() == null ? generate(random) : wanted.password();
         var user = new NewUser(TenantId.DEFAULT, wanted.name(), password, null, null);
-        var importing = new UsersImport(users, new AccessRules(metadata), security);
+        var importing = new UsersImport(metadata, security);
         // Rules first: after a crash in between, the next start would find the user and add none.
-        importing.run(new UsersFile(List.of(), wanted.rules()));
-        importing.run(new UsersFile(List.of(user), List.of()));
+        importing.add(new UsersFile(List.of(), wanted.rules()));
+        importing.add(new UsersFile(List.of(user), List.of()));
         if (wanted.password() == null) {
             LOG.warn(
                     "Log in as {} with the password {} (not shown again; 'mortise user put {}' sets"
@@ -64,6 +64,12 @@ public final class AdministratorImport {
         } else {
             LOG.info("Added the administrator '{}'", wanted.name());
         }
+    }
+
+    /** Returns the name of the administrator that the environment asks for, or null. */
+    public static @Nullable String name(@Nullable ConfigDirectory conf) {
+        FirstAdministrator wanted = conf == null ? null : read(conf);
+        return wanted == null ? null : wanted.name();
     }
 
     private static @Nullable FirstAdministrator read(ConfigDirectory conf) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
+import io.mortise.kernel.config.RuleValidator;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.AccessRule;
@@ -42,7 +43,11 @@ public record BrokerAccessControl(UserStore users, AccessRules stored, BrokerSec
 
     @Override
     public @Nullable String fault(AccessRule rule) {
-        return RuleFaults.find(rule);
+        // Kafka's tools default to a literal, and a Kafka topic name cannot contain an asterisk.
+        boolean typeChosen =
+                rule.resourceType() != ResourceType.TOPIC
+                        || rule.patternType() != AccessRule.PatternType.LITERAL;
+        return RuleValidator.findFault(rule, typeChosen);
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.ScramKeys;
 import io.mortise.spi.security.ScramLogin;
 import io.mortise.spi.security.ScramMechanism;
 import io.mortise.spi.security.Security;
@@ -124,6 +125,11 @@ public final class BrokerSecurity implements Security, AutoCloseable {
      */
     public @Nullable String encode(byte[] password) {
         return processors.call(() -> chain.encode(password));
+    }
+
+    /** Returns true if the keys were made from the password. Takes as long as a login. */
+    boolean matches(ScramKeys keys, byte[] password) {
+        return processors.call(() -> keys.matchesPassword(password));
     }
 
     /** A secret that nobody can guess and its credential, or null if no authenticator makes any. */

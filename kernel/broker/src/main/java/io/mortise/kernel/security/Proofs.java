@@ -23,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 
@@ -36,7 +35,6 @@ import javax.crypto.spec.SecretKeySpec;
  */
 final class Proofs {
     private static final String SIGNATURE = "HmacSHA1";
-    private static final int SALT_BYTES = 16;
 
     // One text for every failure: it does not tell which names exist.
     private static final Refusal WRONG_PASSWORD =
@@ -49,6 +47,7 @@ final class Proofs {
     private final AuthenticatorChain chain;
     private final Logins logins;
     private final boolean anonymous;
+    private final DecoyScramKeys decoys = new DecoyScramKeys();
 
     /**
      * @param anonymous whether clients without credentials are let in
@@ -125,13 +124,11 @@ final class Proofs {
             this.mechanism = mechanism;
             StoredCredential stored = stored(user(claimed));
             ScramKeys keys = stored == null ? null : stored.keys(mechanism);
-            this.salt = keys == null ? madeUpSalt() : keys.salt();
-            this.iterations = keys == null ? usualIterations : keys.iterations();
-        }
-
-        /** The same for one name each time, as a real one is. */
-        private byte[] madeUpSalt() {
-            return Arrays.copyOf(logins.remembered().mac(user(claimed).name()), SALT_BYTES);
+            // Made for every name, so that the time of the answer does not depend on the name.
+            byte[] nameHash = logins.remembered().mac(user(claimed).name());
+            var decoy = decoys.challenge(metadata.image(), mechanism, nameHash, usualIterations);
+            this.salt = keys == null ? decoy.salt() : keys.salt();
+            this.iterations = keys == null ? decoy.iterations() : keys.iterations();
         }
 
         @Override

@@ -22,7 +22,6 @@ import java.util.Map;
 /** All rules as of one image, compiled for checking. Immutable; a check allocates nothing. */
 final class RuleBook {
     private static final int TYPES = ResourceType.values().length;
-    private static final String EVERYONE = "*";
 
     /** The rules of one principal name; both arrays by the ordinal of the resource type. */
     private record Page(RuleMatcher[] deny, RuleMatcher[] allow) {
@@ -48,17 +47,14 @@ final class RuleBook {
                                 rule ->
                                         rule.patternType() == PatternType.REGEX
                                                 && rule.pattern().contains(AccessRule.CLIENT_ID));
-        image.rules()
-                .forEach(
-                        (_, rule) ->
-                                grouped.computeIfAbsent(rule.tenant(), _ -> new HashMap<>())
-                                        .computeIfAbsent(name(rule), _ -> new ArrayList<>())
-                                        .add(rule));
+        for (AccessRule rule : image.rules().values()) {
+            for (String name : RulePrincipals.names(rule)) {
+                grouped.computeIfAbsent(rule.tenant(), _ -> new HashMap<>())
+                        .computeIfAbsent(name, _ -> new ArrayList<>())
+                        .add(rule);
+            }
+        }
         grouped.forEach((tenant, names) -> pages.put(tenant, compiled(names)));
-    }
-
-    private static String name(AccessRule rule) {
-        return rule.principal().substring(AccessRule.USER.length());
     }
 
     private static Map<String, Page> compiled(Map<String, List<AccessRule>> names) {
@@ -105,7 +101,7 @@ final class RuleBook {
             return false;
         }
         Page own = tenant.get(principal.name());
-        Page everyone = tenant.get(EVERYONE);
+        Page everyone = tenant.get(RulePrincipals.EVERYONE);
         int bit = Operations.bit(operation);
         int index = type.ordinal();
         if (denies(own, index, bit, host, client, name)

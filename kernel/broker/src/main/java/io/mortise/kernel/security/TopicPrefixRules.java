@@ -46,11 +46,10 @@ final class TopicPrefixRules {
     }
 
     private static boolean concerns(AccessRule rule, Principal principal, String host) {
-        String user = rule.principal().substring(AccessRule.USER.length());
         HostRange hosts = HostRange.parse(rule.host());
         return rule.resourceType() == ResourceType.TOPIC
                 && rule.tenant().equals(principal.tenant())
-                && (user.equals(ANY) || user.equals(principal.name()))
+                && RulePrincipals.appliesTo(rule, principal)
                 && (rule.host().equals(ANY)
                         || rule.host().equals(host)
                         || (hosts != null && hosts.contains(host)));

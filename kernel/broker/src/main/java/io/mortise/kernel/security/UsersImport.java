@@ -4,9 +4,15 @@ package io.mortise.kernel.security;
 
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.config.UsersFile.NewUser;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataImage.UserKey;
+import io.mortise.kernel.security.UsersFileDifferences.Match;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.AccessRule.PatternType;
 import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.security.UserStore;
 import io.mortise.spi.security.UserStore.StoredUser;
@@ -16,51 +22,172 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
- * Brings conf/users.yaml into the metadata. A user that is there keeps its credential: the file is
- * where users come from, not what they are reset to.
+ * Applies users.yaml to the metadata. The methods block until their changes are committed. They
+ * throw a {@link RefusedException} if the metadata is unavailable, or if the file has a password
+ * and no authenticator that stores passwords is running.
  */
 public final class UsersImport {
     private static final Logger LOG = LoggerFactory.getLogger(UsersImport.class);
+    private static final int MAX_LOGGED_PER_KIND = 100;
 
+    private final Metadata metadata;
     private final UserStore users;
     private final AccessRules rules;
     private final BrokerSecurity security;
 
-    public UsersImport(UserStore users, AccessRules rules, BrokerSecurity security) {
-        this.users = users;
-        this.rules = rules;
+    public UsersImport(Metadata metadata, BrokerSecurity security) {
+        this.metadata = metadata;
+        this.users = new MetadataUsers(metadata);
+        this.rules = new AccessRules(metadata);
         this.security = security;
     }
 
     /**
-     * Adds what is not there; blocks until it is committed.
+     * Adds what is missing, and logs all other differences.
      *
-     * @return how many users were added
-     * @throws RefusedException a password, but no authenticator that keeps passwords; or metadata
-     *     that is away
+     * @param administrator the user that the environment defines, or null
+     * @param background compares the passwords, which is too slow for the start
      */
-    public int run(UsersFile file) {
-        int added = 0;
+    public void addAndReport(UsersFile file, @Nullable String administrator, Executor background) {
+        MetadataImage before = metadata.image();
+        addAndLog(file);
+        var differences = new UsersFileDifferences(file, metadata.image(), security, administrator);
+        log("Stored, but not in users.yaml: {}", differences.extraUsers(), UsersImport::describe);
+        log("Stored, but not in users.yaml: {}", differences.extraRules(), UsersImport::describe);
+        List<NewUser> existing =
+                file.users().stream().filter(user -> find(before, user) != null).toList();
+        background.execute(() -> reportSecrets(existing, differences));
+    }
+
+    private void reportSecrets(List<NewUser> existing, UsersFileDifferences differences) {
+        for (NewUser user : existing) {
+            if (Thread.currentThread().isInterrupted()) {
+                return; // The broker is stopping.
+            }
+            StoredUser stored = users.find(user.tenant(), user.name());
+            if (stored != null && differences.compare(user, stored) == Match.DIFFERENT) {
+                LOG.warn(
+                        "The password or signing secret of {} differs from users.yaml. The stored"
+                                + " one stays valid. Change it with 'mortise user put', or set"
+                                + " security.usersFile to 'authoritative'.",
+                        describe(stored));
+            }
+        }
+    }
+
+    /**
+     * Makes the stored users and rules equal to those of the file.
+     *
+     * @param administrator the user that the environment defines, or null; it keeps its rules
+     */
+    public void replaceAll(UsersFile file, @Nullable String administrator) {
+        MetadataImage before = metadata.image();
+        var differences = new UsersFileDifferences(file, before, security, administrator);
+        // Adding comes first, because a broker without any user or rule allows everything.
+        addAndLog(file);
+        List<StoredUser> changed = new ArrayList<>();
+        for (NewUser user : file.users()) {
+            StoredUser stored = find(before, user);
+            Match match = stored == null ? Match.SAME : differences.compare(user, stored);
+            if (match != Match.SAME) {
+                await(users.put(stored(user)));
+            }
+            if (match == Match.DIFFERENT) {
+                changed.add(stored);
+            }
+        }
+        log("Set the secrets of {} to those of users.yaml", changed, UsersImport::describe);
+        List<StoredUser> extraUsers = differences.extraUsers();
+        extraUsers.forEach(user -> await(users.update(user.tenant(), user.name(), _ -> null)));
+        log("Removed {}, which is not in users.yaml", extraUsers, UsersImport::describe);
+        List<AccessRule> extraRules = differences.extraRules();
+        extraRules.forEach(rule -> await(rules.change(List.of(rule), List.of())));
+        log("Removed {}, which is not in users.yaml", extraRules, UsersImport::describe);
+    }
+
+    private void addAndLog(UsersFile file) {
+        List<AccessRule> missing =
+                file.rules().stream().distinct().filter(it -> rules.find(it.id()) == null).toList();
+        log("Added {} from users.yaml", add(file), UsersImport::describe);
+        log("Added {} from users.yaml", missing, UsersImport::describe);
+        for (AccessRule rule : missing) {
+            if (rule.patternType() == PatternType.FILTER && rules.find(literalId(rule)) != null) {
+                LOG.warn(
+                        "The {} of users.yaml takes effect now. Mortise 0.3.0 read its pattern as a"
+                                + " literal, which matched nothing.",
+                        describe(rule));
+            }
+        }
+    }
+
+    private static String literalId(AccessRule rule) {
+        return AccessRule.of(
+                        rule.tenant(),
+                        rule.effect(),
+                        rule.principal(),
+                        rule.host(),
+                        rule.resourceType(),
+                        PatternType.LITERAL,
+                        rule.pattern(),
+                        rule.operation())
+                .id();
+    }
+
+    /** Adds the missing users, signing secrets and rules, and returns the new users. */
+    List<StoredUser> add(UsersFile file) {
+        List<StoredUser> added = new ArrayList<>();
         for (NewUser user : file.users()) {
             if (users.find(user.tenant(), user.name()) == null) {
-                await(users.put(stored(user)));
-                added++;
+                added.add(stored(user));
+                await(users.put(added.getLast()));
             } else if (user.signingSecret() != null) {
                 await(users.update(user.tenant(), user.name(), now -> signing(now, user)));
             }
         }
-        for (AccessRule rule : file.rules()) {
-            String fault = RuleFaults.find(rule);
-            if (fault != null) {
-                LOG.warn("A rule for {} in users.yaml has no effect: {}", rule.principal(), fault);
-            }
-            await(rules.add(rule));
-        }
+        file.rules().forEach(rule -> await(rules.add(rule)));
         return added;
+    }
+
+    private static @Nullable StoredUser find(MetadataImage image, NewUser user) {
+        return image.users().find(new UserKey(user.tenant(), user.name()));
+    }
+
+    private static <T> void log(String format, List<T> items, Function<T, String> describe) {
+        items.stream()
+                .limit(MAX_LOGGED_PER_KIND)
+                .forEach(it -> LOG.info(format, describe.apply(it)));
+        if (items.size() > MAX_LOGGED_PER_KIND) {
+            LOG.info("The same applies to {} more", items.size() - MAX_LOGGED_PER_KIND);
+        }
+    }
+
+    private static String describe(StoredUser user) {
+        return "user '" + user.name() + "'" + ofTenant(user.tenant());
+    }
+
+    private static String describe(AccessRule rule) {
+        return "rule %s (%s %s %s on %s '%s')%s"
+                .formatted(
+                        rule.id(),
+                        rule.effect().name().toLowerCase(Locale.ROOT),
+                        rule.principal(),
+                        rule.operation().name().toLowerCase(Locale.ROOT),
+                        rule.resourceType().name().toLowerCase(Locale.ROOT),
+                        rule.pattern(),
+                        ofTenant(rule.tenant()));
+    }
+
+    private static String ofTenant(TenantId tenant) {
+        return tenant.equals(TenantId.DEFAULT) ? "" : " of tenant '" + tenant.name() + "'";
     }
 
     /** With the file's signing secret, unless it has one. */

@@ -1074,6 +1074,7 @@ paths:
                   secret: {type: string, description: With `generate`; never shown again}
                   signingSecret: {type: string, description: With `generateSigningSecret`; never shown again}
                   first: {type: boolean, description: Whether every client could do everything until now}
+                  warning: {$ref: '#/components/schemas/UsersFileWarning'}
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteUser
@@ -1082,7 +1083,7 @@ paths:
       description: Needs `delete` on the user.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       responses:
-        '200': {$ref: '#/components/responses/Done'}
+        '200': {$ref: '#/components/responses/AccessRemoved'}
         default: {$ref: '#/components/responses/Refused'}
 
   /rules:
@@ -1132,12 +1133,15 @@ paths:
                       - {$ref: '#/components/schemas/Rule'}
                       - type: object
                         required: [first]
-                        properties: {first: {type: boolean, description: Whether every client could do everything until now}}
+                        properties:
+                          first: {type: boolean, description: Whether every client could do everything until now}
+                          warning: {$ref: '#/components/schemas/UsersFileWarning'}
                   - type: object
                     required: [rules, first]
                     properties:
                       rules: {type: array, items: {$ref: '#/components/schemas/Rule'}}
                       first: {type: boolean, description: Whether every client could do everything until now}
+                      warning: {$ref: '#/components/schemas/UsersFileWarning'}
         default: {$ref: '#/components/responses/Refused'}
 
   /rules/check:
@@ -1175,7 +1179,7 @@ paths:
       summary: Remove a rule
       description: Needs `alter` on its user.
       responses:
-        '200': {$ref: '#/components/responses/Done'}
+        '200': {$ref: '#/components/responses/AccessRemoved'}
         default: {$ref: '#/components/responses/Refused'}
 
   /audit:
@@ -1422,6 +1426,7 @@ components:
     task: {name: task, in: path, required: true, schema: {type: integer, minimum: 0}}
     engine: {name: engine, in: path, required: true, schema: {type: string}}
   responses:
+    AccessRemoved: {description: Removed, content: {application/json: {schema: {type: object, properties: {warning: {$ref: '#/components/schemas/UsersFileWarning'}}}}}}
     Done: {description: Done, content: {application/json: {schema: {type: object}}}}
     Refused:
       description: '400 correct the request, 401 log in, 403 no rule allows it, 404 no such thing, 409 exists or is in use, 413 too large, 500 an operator must act, 503 try again'
@@ -1434,6 +1439,7 @@ components:
     ConnectorTest: {description: What came of it, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTest'}}}}
     Plugin: {description: The plugin, content: {application/json: {schema: {$ref: '#/components/schemas/Plugin'}}}}
   schemas:
+    UsersFileWarning: {type: string, description: Present if users.yaml will undo the change at the next start}
     Refusal:
       type: object
       required: [reason, message]

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.kernel.config.UsersFileMode;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorServices;
 import io.mortise.kernel.connector.settings.SecretReferences;
@@ -24,6 +25,7 @@ import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.LoginSessions;
 import io.mortise.kernel.security.MetadataUsers;
 import io.mortise.kernel.security.Roles;
+import io.mortise.kernel.security.UsersFileWarnings;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;
@@ -138,8 +140,9 @@ final class AdminRouterTest {
                         () -> new Health(true, false, List.of("kafka")),
                         () -> "metrics");
         TopicRoutes.add(router, topics, new RunningProtocols());
-        SecurityRoutes.add(
-                router, new MetadataUsers(metadata), new AccessRules(metadata), security);
+        var rules = new AccessRules(metadata);
+        var warnings = new UsersFileWarnings(() -> null, UsersFileMode.ADDITIVE, rules);
+        SecurityRoutes.add(router, new MetadataUsers(metadata), rules, security, warnings);
         ConnectorRoutes.add(router, connectors);
     }
 

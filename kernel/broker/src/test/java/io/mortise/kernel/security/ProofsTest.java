@@ -12,6 +12,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ProofAuthenticator;
+import io.mortise.spi.security.ScramKeys;
 import io.mortise.spi.security.ScramLogin;
 import io.mortise.spi.security.ScramMechanism;
 import io.mortise.spi.security.SigningKey;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 final class ProofsTest extends SecurityFixture {
     // RFC 2202, the second case of HMAC-SHA1.
@@ -108,6 +110,24 @@ final class ProofsTest extends SecurityFixture {
                 .isNotEqualTo(scram("other").salt());
         assertThat(told).containsExactly("user name or password is wrong");
         assertThatThrownBy(login::serverSignature).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void unknownNamesImitateTheKeysOfRealUsers() {
+        storeKeys("from-kafka-tool", 4_096, "1v2k3hq0ae9z8x7c6b5n4m3l2".getBytes(UTF_8));
+        assertThat(scram("stranger").iterations()).isEqualTo(4_096);
+        assertThat(scram("stranger").salt()).asString().matches("[0-9a-z]{25}");
+
+        storeKeys("from-console", 8_192, new byte[16]);
+        assertThat(IntStream.range(0, 50).mapToObj(i -> scram("stranger-" + i)))
+                .map(login -> login.iterations() + "/" + login.salt().length)
+                .containsOnly("4096/25", "8192/16");
+    }
+
+    private void storeKeys(String name, int iterations, byte[] salt) {
+        var keys = ScramKeys.ofPassword(ScramMechanism.SHA_256, iterations, salt, SIGNED);
+        var credential = new StoredCredential("", List.of(keys), null);
+        done(users.update(TenantId.DEFAULT, name, _ -> credential));
     }
 
     private ScramLogin scram(String name) {

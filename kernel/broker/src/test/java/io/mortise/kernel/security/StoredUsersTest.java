@@ -51,19 +51,19 @@ final class StoredUsersTest extends SecurityFixture {
             BrokerSecurity empty =
                     new BrokerSecurity(
                             own, real, clock, new Random(1), metrics.kernel(), true, Runnable::run);
-            UsersImport imports = new UsersImport(ownUsers, new AccessRules(own), empty);
-            assertThatThrownBy(() -> imports.run(file))
+            UsersImport imports = new UsersImport(own, empty);
+            assertThatThrownBy(() -> imports.add(file))
                     .isInstanceOf(RefusedException.class)
                     .hasMessageContaining("auth-builtin");
             empty.register("plain", new Plain());
-            assertThat(imports.run(file)).isEqualTo(1);
-            assertThat(imports.run(file)).isEqualTo(0);
+            assertThat(imports.add(file)).hasSize(1);
+            assertThat(imports.add(file)).isEmpty();
             assertThat(empty.allowed(ANN, "h", Operation.READ, ResourceType.TOPIC, "t")).isTrue();
             assertThat(own.image().rules().size()).isEqualTo(1);
 
-            imports.run(
+            imports.add(
                     UsersFile.read("users.yaml", "users: [{name: ann, signingSecret: 012345}]"));
-            imports.run(
+            imports.add(
                     UsersFile.read(
                             "users.yaml",
                             "users: [{name: ann, signingSecret: later}, {name: bob, signingSecret:"

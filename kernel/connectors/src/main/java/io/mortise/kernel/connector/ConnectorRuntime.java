@@ -312,6 +312,11 @@ public final class ConnectorRuntime implements AutoCloseable {
                 });
     }
 
+    /** Blocks until the tasks of a connector that was just paused have ended. */
+    public void awaitPaused(String name) {
+        running.whileIdle(name, () -> {});
+    }
+
     /** Removes a connector and its positions; what it wrote stays. */
     public CompletionStage<ConnectorDefinition> remove(String name) {
         return metadata.change(

@@ -18,6 +18,7 @@ import java.util.Map;
  * @param monitoring what the broker tells about itself
  * @param anonymous whether clients without credentials are let in (and judged by the rules)
  * @param anonymousWhere file and line of that, for messages
+ * @param usersFileMode what the start does with users.yaml
  * @param requireSignedPlugins whether a plugin that did not come with the broker must be signed
  * @param stateIndex storage engine in whose ordered keys sessions lie that nobody uses, or {@link
  *     #IN_MEMORY}
@@ -35,6 +36,7 @@ public record BrokerConfig(
         MetadataConfig metadata,
         boolean anonymous,
         String anonymousWhere,
+        UsersFileMode usersFileMode,
         boolean requireSignedPlugins,
         String stateIndex,
         String stateIndexWhere) {
@@ -57,7 +59,7 @@ public record BrokerConfig(
         return listener == null ? ListenerConfig.loopback(name) : listener;
     }
 
-    /** The same, but each listener on a free port: for a broker that runs beside the real one. */
+    /** Returns the settings for a broker beside the real one: free ports, and no users.yaml. */
     public BrokerConfig onFreePorts() {
         var free = new HashMap<String, ListenerConfig>();
         listeners.forEach((name, listener) -> free.put(name, listener.onFreePort()));
@@ -73,6 +75,7 @@ public record BrokerConfig(
                 metadata,
                 anonymous,
                 anonymousWhere,
+                UsersFileMode.ADDITIVE,
                 requireSignedPlugins,
                 stateIndex,
                 stateIndexWhere);

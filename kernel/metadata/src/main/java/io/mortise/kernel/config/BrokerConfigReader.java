@@ -63,6 +63,8 @@ public final class BrokerConfigReader {
         Section security = root.section("security");
         boolean anonymous = security.flag("anonymous", true);
         String where = where(security, "anonymous", "security.anonymous");
+        UsersFileMode usersFileMode =
+                security.choice("usersFile", UsersFileMode.class, UsersFileMode.ADDITIVE);
         boolean signed = security.flag("requireSignedPlugins", false);
         security.done();
         MetadataConfig metadata = metadata(root.section("metadata"), nodeId);
@@ -83,6 +85,7 @@ public final class BrokerConfigReader {
                 metadata,
                 anonymous,
                 where,
+                usersFileMode,
                 signed,
                 index,
                 indexWhere);

@@ -68,7 +68,7 @@ public record ConfigDirectory(Path path, Map<String, String> environment) {
     public @Nullable UsersFile users() throws ConfigException {
         Path users = path.resolve("users.yaml");
         String text = text(users);
-        return text == null ? null : UsersFile.read(users.toString(), text);
+        return text == null ? null : UsersFile.read(users, text, environment);
     }
 
     private static @Nullable String text(Path file) throws ConfigException {

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.config;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,10 +20,7 @@ public record ConnectorsConfig(List<String> secretDirectories, List<String> secr
     }
 
     static ConnectorsConfig read(Section section) throws ConfigException {
-        List<String> directories = new ArrayList<>();
-        for (String directory : section.list("secretDirectories", List.of())) {
-            directories.add(HomePath.of(section, "secretDirectories", directory));
-        }
+        List<String> directories = HomePath.list(section, "secretDirectories");
         List<String> variables = section.list("secretVariables", VARIABLES);
         section.done();
         return new ConnectorsConfig(directories, variables);

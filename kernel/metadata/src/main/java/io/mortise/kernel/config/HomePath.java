@@ -3,12 +3,40 @@
 package io.mortise.kernel.config;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
 
 /** Paths as shells read them: {@code ~} is the home folder of who runs the broker. */
 final class HomePath {
+    private static final Pattern VARIABLE = Pattern.compile("(^|/)\\$[{A-Z]");
+
     private HomePath() {}
 
+    /** Reads a list of paths. One path may stand for a list of one. */
+    static List<String> list(Section section, String key) throws ConfigException {
+        List<String> paths = new ArrayList<>();
+        for (String path : section.list(key, List.of())) {
+            if (section.hasScalar(key) && path.matches(".*,(\\s.*|[/~].*)")) {
+                throw section.fault(
+                        key,
+                        "value '%s' would be one directory; write a list: [%s]"
+                                .formatted(path, path));
+            }
+            paths.add(of(section, key, path));
+        }
+        return paths;
+    }
+
     static String of(Section section, String key, String path) throws ConfigException {
+        if (VARIABLE.matcher(path).find()) {
+            throw section.fault(
+                    key,
+                    "value '"
+                            + path
+                            + "' is not allowed: variables in paths are not replaced. Write the"
+                            + " whole path, or '~/' for the home folder");
+        }
         if (!path.startsWith("~")) {
             return path;
         }

@@ -4,7 +4,6 @@ package io.mortise.kernel.config;
 
 import io.netty.util.internal.PlatformDependent;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -63,10 +62,7 @@ public record LogsConfig(
                 section.integer(
                         "compactionCheckSeconds", DEFAULT.compactionCheckSeconds, 1, DAY_SECONDS);
         long map = section.number("compactionMapBytes", DEFAULT.compactionMapBytes, MB, MB << 10);
-        List<String> directories = new ArrayList<>();
-        for (String directory : section.list("directories", DEFAULT.directories)) {
-            directories.add(HomePath.of(section, "directories", directory));
-        }
+        List<String> directories = HomePath.list(section, "directories");
         section.done();
         return new LogsConfig(
                 ring, unwritten, snapshot, expiry, retention, compaction, map, directories);

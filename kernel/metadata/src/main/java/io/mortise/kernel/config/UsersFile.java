@@ -5,16 +5,20 @@ package io.mortise.kernel.config;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.StoredCredential;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
- * What conf/users.yaml says: users and rules that are added at start if they are not there.
+ * The users and rules of conf/users.yaml, with the references to secrets resolved.
  *
  * @param rules their ids are made from what they say, so that a second import finds them
  */
@@ -43,13 +47,32 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
         }
     }
 
-    /** Reads a file; {@code file} is for messages. */
+    /**
+     * Parses and validates a file.
+     *
+     * @param file its path, for messages and for references to files beside it
+     */
     public static UsersFile read(String file, String text) throws ConfigException {
-        Section root = new Section(file, "", Yaml.parse(file, text));
+        return read(Path.of(file), text, System.getenv());
+    }
+
+    static UsersFile read(Path file, String text, Map<String, String> environment)
+            throws ConfigException {
+        Section root = new Section(file.toString(), "", Yaml.parse(file.toString(), text));
+        var secrets = new SecretValues(file, environment);
         List<NewUser> users = new ArrayList<>();
         List<AccessRule> rules = new ArrayList<>();
+        Map<Principal, String> places = new HashMap<>();
         for (Section section : root.sections("users")) {
-            NewUser user = user(section);
+            NewUser user = user(section, secrets);
+            String earlier =
+                    places.put(
+                            new Principal(user.tenant(), user.name(), false),
+                            section.where("name"));
+            if (earlier != null) {
+                throw section.fault(
+                        "name", "user '" + user.name() + "' is already defined in " + earlier);
+            }
             users.add(user);
             rules.addAll(role(section, user));
         }
@@ -60,13 +83,13 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
         return new UsersFile(users, rules);
     }
 
-    private static NewUser user(Section section) throws ConfigException {
+    private static NewUser user(Section section, SecretValues secrets) throws ConfigException {
         section.only("tenant", "name", "password", "credential", "signingSecret", "role");
         TenantId tenant = tenant(section);
         String name = section.required("name");
-        String password = section.optional("password");
-        String credential = section.optional("credential");
-        String signingSecret = section.optional("signingSecret");
+        String password = secrets.read(section, "password");
+        String credential = secrets.read(section, "credential");
+        String signingSecret = secrets.read(section, "signingSecret");
         boolean signsOnly = signingSecret != null && password == null && credential == null;
         if ((password == null) == (credential == null) && !signsOnly) {
             throw section.fault(
@@ -128,12 +151,19 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
                         AccessRule.PatternType.class,
                         AccessRule.PatternType.of(type, pattern));
         Operation operation = section.choice("operation", Operation.class, Operation.ALL);
+        AccessRule rule;
         try {
-            return AccessRule.of(
-                    tenant, effect, principal, host, type, patternType, pattern, operation);
+            rule =
+                    AccessRule.of(
+                            tenant, effect, principal, host, type, patternType, pattern, operation);
         } catch (IllegalArgumentException e) {
             throw section.fault("pattern", e.getMessage());
         }
+        String fault = RuleValidator.findFault(rule, section.has("patternType"));
+        if (fault != null) {
+            throw section.fault(fault.startsWith("host") ? "host" : "pattern", fault);
+        }
+        return rule;
     }
 
     private static TenantId tenant(Section section) throws ConfigException {

@@ -314,4 +314,17 @@ final class BrokerConfigTest {
         assertThat(config.listener("mqtt").port()).isEqualTo(1999);
         assertThat(config.onFreePorts().listener("mqtt").port()).isZero();
     }
+
+    @Test
+    void pathsThatAShellOrAListWouldHaveChangedAreRefused() throws Exception {
+        assertThatThrownBy(() -> BrokerConfigReader.read("m", "logs:\n  directories: /a, /b"))
+                .hasMessageContaining("write a list: [/a, /b]");
+        assertThatThrownBy(() -> BrokerConfigReader.read("m", "logs: {directories: [$HOME/a]}"))
+                .hasMessageContaining("variables in paths are not replaced");
+        assertThat(
+                        BrokerConfigReader.read("m", "logs: {directories: ['/a, b', /c$d]}")
+                                .logs()
+                                .directories())
+                .containsExactly("/a, b", "/c$d");
+    }
 }

@@ -14,7 +14,7 @@ public final class AmqpProtocol implements ProtocolProvider {
     private static final int PORT = 5672;
 
     @Override
-    public Protocol start(ProtocolContext context) {
+    public Protocol start(ProtocolContext context) throws InterruptedException {
         AmqpSettings settings = AmqpSettings.from(context.config());
         AmqpServer server = new AmqpServer(context, settings);
         ListenerSpec spec =

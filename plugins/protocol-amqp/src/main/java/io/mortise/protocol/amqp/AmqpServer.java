@@ -10,6 +10,7 @@ import io.mortise.protocol.amqp.handler.LoopHandlers;
 import io.mortise.protocol.amqp.host.AdministeredQueues;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
+import io.mortise.protocol.amqp.management.DefinitionsFile;
 import io.mortise.protocol.amqp.management.ManagementContext;
 import io.mortise.protocol.amqp.management.ManagementServer;
 import io.mortise.protocol.amqp.mapping.Addresses;
@@ -33,6 +34,7 @@ import io.netty.channel.EventLoop;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -54,7 +56,7 @@ final class AmqpServer implements Protocol, ProtocolQueues, TopicNaming {
     private volatile @Nullable Registration listener;
 
     /** Opens the management's listener: no client is let in if that cannot be. */
-    AmqpServer(ProtocolContext context, AmqpSettings settings) {
+    AmqpServer(ProtocolContext context, AmqpSettings settings) throws InterruptedException {
         this.context = context;
         this.settings = settings;
         this.counters = Counters.in(context.metrics());
@@ -80,6 +82,10 @@ final class AmqpServer implements Protocol, ProtocolQueues, TopicNaming {
                         traffic,
                         hosts,
                         () -> loops.all().stream().map(LoopHandlers::loop).toList());
+        String definitions = context.config().optional("definitionsFile");
+        if (definitions != null && !definitions.isEmpty()) {
+            DefinitionsFile.load(inside, Path.of(definitions));
+        }
         this.management = new ManagementServer(inside);
         this.metrics = new MetricsServer(inside);
     }

@@ -46,7 +46,7 @@ final class DefinitionImport {
     private static Fields definitions(Call call) {
         String body = new String(call.content(), ISO_8859_1);
         if (!body.startsWith("--")) {
-            return call.body();
+            return parse(call.content());
         }
         int line = body.indexOf(LINE_END);
         int from = body.indexOf(LINE_END + LINE_END);
@@ -55,7 +55,14 @@ final class DefinitionImport {
             throw ApiException.badRequest("the form has no file");
         }
         int start = from + 2 * LINE_END.length();
-        return Fields.of(Json.read(Arrays.copyOfRange(call.content(), start, to)));
+        return parse(Arrays.copyOfRange(call.content(), start, to));
+    }
+
+    private static Fields parse(byte[] json) {
+        if (new String(json, ISO_8859_1).isBlank()) {
+            throw ApiException.badRequest("the definitions are empty");
+        }
+        return Fields.of(Json.read(json));
     }
 
     Object host(Call call) {

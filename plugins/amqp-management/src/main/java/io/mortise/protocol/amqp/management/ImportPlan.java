@@ -253,13 +253,15 @@ final class ImportPlan {
 
     void users(Fields definitions) {
         Users users = new Users(inside);
+        // Like RabbitMQ, the broker has no default user if it loads definitions at start.
+        boolean withGuest = !caller.principal().isBroker();
         each(
                 definitions,
                 "users",
                 "user",
                 it -> {
                     String name = it.text("name");
-                    then("user '" + name + "'", users.change(name, it));
+                    then("user '" + name + "'", users.change(name, it, withGuest));
                     steps.add(limits(Whose.USER, name, it.object("limits")));
                 });
     }

@@ -81,20 +81,23 @@ final class Users {
      * @throws ApiException what is wrong with it
      */
     void put(String name, Fields body) {
-        change(name, body).run();
+        change(name, body, true).run();
     }
 
     /**
      * What adds or changes a user, once it is run; blocks until that holds.
      *
+     * @param withGuest whether the broker's first user is accompanied by the {@link Guest}
      * @throws ApiException what is wrong with it
      */
-    Runnable change(String name, Fields body) {
+    Runnable change(String name, Fields body, boolean withGuest) {
         List<AccessRule> wanted = new ArrayList<>();
         tags(body).forEach(tag -> wanted.addAll(Tag.rules(tag, name)));
         StoredCredential newer = StoredCredential.parse(credential(body));
         return () -> {
-            guest.settle();
+            if (withGuest) {
+                guest.settle();
+            }
             access.users()
                     .update(
                             TenantId.DEFAULT,

@@ -4,6 +4,7 @@
 package io.mortise.protocol.kafka.handler;
 
 import io.mortise.protocol.kafka.mapping.TopicIds;
+import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.protocol.kafka.session.RequestHandler;
 import io.mortise.spi.broker.Topic;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /** Deletes topics by name or, from version 6 on, by id. */
 public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequestData> {
@@ -55,7 +57,7 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
                 byId
                         ? services.find(request.connection(), asked.topicId())
                         : services.find(request.connection(), asked.name());
-        Errors error = error(request, topic, byId);
+        Errors error = error(request.connection().identity(), topic, byId ? null : asked.name());
         if (error != Errors.NONE || topic == null) {
             result.setErrorCode(error.code()).setErrorMessage(error.message());
             return;
@@ -66,15 +68,21 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
                 (failed, message) -> result.setErrorCode(failed.code()).setErrorMessage(message));
     }
 
-    private static Errors error(
-            Request<?> request, @org.jspecify.annotations.Nullable Topic topic, boolean byId) {
-        if (topic == null) {
-            return byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    /**
+     * @param name null if the client identifies the topic by its id
+     */
+    private static Errors error(Identity client, @Nullable Topic topic, @Nullable String name) {
+        if (topic != null) {
+            return !topic.internal() && Access.topic(client, Operation.DELETE, topic.name())
+                    ? Errors.NONE
+                    : Errors.TOPIC_AUTHORIZATION_FAILED;
         }
-        if (topic.internal()
-                || !Access.topic(request.connection().identity(), Operation.DELETE, topic.name())) {
-            return Errors.TOPIC_AUTHORIZATION_FAILED;
+        if (name == null) {
+            return Errors.UNKNOWN_TOPIC_ID;
         }
-        return Errors.NONE;
+        // Only a client that may describe a name learns that there is no such topic.
+        return Access.describeTopic(client, name)
+                ? Errors.UNKNOWN_TOPIC_OR_PARTITION
+                : Errors.TOPIC_AUTHORIZATION_FAILED;
     }
 }

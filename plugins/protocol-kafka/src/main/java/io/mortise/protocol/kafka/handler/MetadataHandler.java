@@ -132,14 +132,15 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         if (!TopicNames.legal(name)) {
             return Errors.INVALID_TOPIC_EXCEPTION;
         }
+        if (!Access.describeTopic(client, name)) {
+            return Errors.TOPIC_AUTHORIZATION_FAILED;
+        }
         boolean wanted =
                 services.settings().autoCreateTopics()
                         && (request.version() < EXPLICIT_AUTO_CREATE
                                 || request.message().allowAutoTopicCreation());
         if (!wanted) {
-            return Access.describeTopic(client, name)
-                    ? Errors.UNKNOWN_TOPIC_OR_PARTITION
-                    : Errors.TOPIC_AUTHORIZATION_FAILED;
+            return Errors.UNKNOWN_TOPIC_OR_PARTITION;
         }
         return Access.createTopic(client, name)
                 ? create(request.connection(), name)

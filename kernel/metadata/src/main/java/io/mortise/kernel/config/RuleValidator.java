@@ -1,8 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.kernel.security;
+package io.mortise.kernel.config;
 
-import io.mortise.kernel.config.HostRange;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.AccessRule.PatternType;
 import io.mortise.spi.security.ResourceType;
@@ -11,20 +10,32 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.regex.Pattern;
 
-/** Finds rules that can never match, though they look as if they were in force. */
-public final class RuleFaults {
+/**
+ * Finds rules that look effective but do not match what their author meant. Every rule from
+ * users.yaml, the HTTP API, the command line and Kafka's ACL requests is checked here.
+ */
+public final class RuleValidator {
     /** What stands for the client that asks in the rules of mosquitto and EMQX. */
     private static final Pattern PLACEHOLDER =
             Pattern.compile("%[uc]|\\$?\\{(username|client_?id)}");
 
-    private RuleFaults() {}
+    private RuleValidator() {}
 
     /**
-     * Why nothing can match a rule.
+     * Returns what is wrong with a rule and how to correct it, or null if it is valid.
      *
-     * @return null if something can
+     * @param typeChosen whether the author stated the pattern type. Only then can a literal contain
+     *     an asterisk.
      */
-    public static @Nullable String find(AccessRule rule) {
+    public static @Nullable String findFault(AccessRule rule, boolean typeChosen) {
+        String pattern = rule.pattern();
+        if (!typeChosen && pattern.length() > 1 && pattern.indexOf('*') >= 0) {
+            return "pattern '"
+                    + pattern
+                    + "': only '*' alone stands for every name. Say with the pattern type what is"
+                    + " meant: 'prefix' for what names begin with, 'filter' for an MQTT topic"
+                    + " filter, 'literal' if the name has a '*' in it";
+        }
         if (!rule.host().equals("*") && HostRange.parse(rule.host()) == null) {
             return "host '"
                     + rule.host()

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.kernel.security;
+package io.mortise.kernel.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RuleFaultsTest {
+class RuleValidatorTest {
     @Test
     void aPrefixIsNoWildcard() {
         assertThat(fault(ResourceType.TOPIC, PatternType.PREFIX, "*")).contains("every name");
@@ -47,7 +47,7 @@ class RuleFaultsTest {
     }
 
     private static @Nullable String fault(ResourceType resource, PatternType type, String pattern) {
-        return RuleFaults.find(
+        return RuleValidator.findFault(
                 AccessRule.of(
                         TenantId.DEFAULT,
                         AccessRule.Effect.ALLOW,
@@ -56,6 +56,7 @@ class RuleFaultsTest {
                         resource,
                         type,
                         pattern,
-                        Operation.ALL));
+                        Operation.ALL),
+                true);
     }
 }

@@ -1,0 +1,123 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.toSet;
+
+import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.config.UsersFile.NewUser;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ScramKeys;
+import io.mortise.spi.security.StoredCredential;
+import io.mortise.spi.security.UserStore.StoredUser;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Compares users.yaml with the users and rules of one metadata image. */
+final class UsersFileDifferences {
+    private final UsersFile file;
+    private final MetadataImage image;
+    private final BrokerSecurity security;
+    private final @Nullable String administrator;
+
+    /** The result of comparing a user's secrets. */
+    enum Match {
+        SAME,
+        DIFFERENT,
+
+        /** The stored form is an authenticator's own, which the kernel cannot check. */
+        UNKNOWN
+    }
+
+    /**
+     * @param administrator the user that the environment defines, or null. That user and its rules
+     *     are no difference.
+     */
+    UsersFileDifferences(
+            UsersFile file,
+            MetadataImage image,
+            BrokerSecurity security,
+            @Nullable String administrator) {
+        this.file = file;
+        this.image = image;
+        this.security = security;
+        this.administrator = administrator;
+    }
+
+    /** Returns the stored users that the file does not have. */
+    List<StoredUser> extraUsers() {
+        Set<Principal> listed =
+                file.users().stream()
+                        .map(user -> new Principal(user.tenant(), user.name(), false))
+                        .collect(toSet());
+        return image.users().values().stream()
+                .filter(user -> !listed.contains(new Principal(user.tenant(), user.name(), false)))
+                .filter(user -> !isAdministrator(user.tenant(), user.name()))
+                .sorted(Comparator.comparing(StoredUser::name))
+                .toList();
+    }
+
+    /** Returns the stored rules that the file does not have. */
+    List<AccessRule> extraRules() {
+        Set<AccessRule> listed = Set.copyOf(file.rules());
+        return image.rules().values().stream()
+                .filter(rule -> !listed.contains(rule))
+                .filter(rule -> !isAdministrator(rule.tenant(), RulePrincipals.name(rule)))
+                .sorted(Comparator.comparing(AccessRule::principal).thenComparing(AccessRule::id))
+                .toList();
+    }
+
+    private boolean isAdministrator(TenantId tenant, String name) {
+        return tenant.equals(TenantId.DEFAULT) && name.equals(administrator);
+    }
+
+    /** Compares password and signing secret. Takes as long as a login. */
+    Match compare(NewUser user, StoredUser storedUser) {
+        StoredCredential stored = StoredCredential.parse(storedUser.credential());
+        StoredCredential listed =
+                StoredCredential.NONE
+                        .withSigningSecret(user.signingSecret())
+                        .withPasswordOf(
+                                StoredCredential.parse(
+                                        Objects.requireNonNullElse(user.credential(), "")));
+        if (!Objects.equals(listed.signingSecret(), stored.signingSecret())) {
+            return Match.DIFFERENT;
+        }
+        if (user.password() != null) {
+            return comparePassword(user.password().getBytes(UTF_8), stored);
+        }
+        if (listed.equals(stored)) {
+            return Match.SAME;
+        }
+        // An imported hash is replaced by SCRAM keys at the user's first login.
+        boolean rehashed =
+                !listed.hash().isEmpty() && stored.hash().isEmpty() && !stored.scram().isEmpty();
+        return rehashed ? Match.UNKNOWN : Match.DIFFERENT;
+    }
+
+    private Match comparePassword(byte[] password, StoredCredential stored) {
+        ScramKeys checked = null;
+        for (ScramKeys keys : stored.scram()) {
+            // Keys with the same salt were made from the same password.
+            if (checked == null || !keys.sharesSaltWith(checked)) {
+                if (!security.matches(keys, password)) {
+                    return Match.DIFFERENT;
+                }
+                checked = keys;
+            }
+        }
+        if (!stored.hash().isEmpty()) {
+            return Match.UNKNOWN;
+        }
+        return checked == null ? Match.DIFFERENT : Match.SAME;
+    }
+}

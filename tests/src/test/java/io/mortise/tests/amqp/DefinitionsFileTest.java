@@ -1,0 +1,108 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.amqp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.rabbitmq.client.AuthenticationFailureException;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.MessageProperties;
+
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.plugin.PluginState;
+import io.mortise.tests.login.QuickPasswords;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The setting {@code definitionsFile}. */
+final class DefinitionsFileTest {
+    private static final String DEFINITIONS =
+            """
+            \uFEFF{"vhosts": [{"name": "shop"}],\r
+             "users": [{"name": "ann", "password": "ann-secret", "tags": []}],
+             "permissions": [{"user": "ann", "vhost": "shop", "configure": ".*", "write": ".*", "read": ".*"}],
+             "exchanges": [{"name": "orders", "vhost": "shop", "type": "topic", "durable": true}],
+             "queues": [{"name": "billing", "vhost": "shop", "durable": true}],
+             "bindings": [{"source": "orders", "vhost": "shop", "destination": "billing", "routing_key": "#"}]}
+            """;
+
+    @TempDir private Path folder;
+
+    private AmqpBroker start(String definitions) throws Exception {
+        Path file = Files.writeString(folder.resolve("definitions.json"), definitions);
+        return AmqpBroker.start(
+                EmbeddedBroker.builder(folder.resolve("data"))
+                        .plugins("protocol-amqp", "auth-builtin", "storage-segment")
+                        .config(
+                                "security: {anonymous: false}\nplugins: {%s, protocol-amqp: {definitionsFile: '%s'}}"
+                                        .formatted(QuickPasswords.SETTING, file)));
+    }
+
+    private static Connection connect(AmqpBroker broker) throws Exception {
+        ConnectionFactory factory = broker.factory("ann", "ann-secret");
+        factory.setVirtualHost("shop");
+        return factory.newConnection();
+    }
+
+    @Test
+    void theFirstClientFindsTheDefinitionsAndARestartKeepsTheMessages() throws Exception {
+        try (AmqpBroker broker = start(DEFINITIONS);
+                Connection connection = connect(broker)) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            channel.basicPublish(
+                    "orders", "new", MessageProperties.PERSISTENT_BASIC, "1".getBytes(UTF_8));
+            channel.waitForConfirmsOrDie(20_000);
+
+            assertThatThrownBy(broker::connect)
+                    .as("guest")
+                    .isInstanceOf(AuthenticationFailureException.class);
+        }
+        try (AmqpBroker broker = start(DEFINITIONS);
+                Connection connection = connect(broker)) {
+            Channel channel = connection.createChannel();
+
+            assertThat(channel.basicGet("billing", true).getBody()).asString().isEqualTo("1");
+            assertThat(channel.queueDelete("billing").getMessageCount()).isZero();
+            channel.exchangeDelete("orders");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "' '                                              | the definitions are empty",
+                "queues:                                          | not_json",
+                "{\"queues\": [{\"name\": \"q\", \"vhost\": \"x\"}]} | queue 'q' in vhost 'x'"
+            })
+    void invalidDefinitionsFailThePlugin(String definitions, String cause) throws Exception {
+        try (AmqpBroker broker = start(definitions)) {
+            assertThat(broker.broker().plugins().list())
+                    .filteredOn(plugin -> plugin.state() == PluginState.FAILED)
+                    .singleElement()
+                    .asString()
+                    .contains("protocol-amqp", "definitions.json", cause);
+            assertThat(broker.broker().endpoints()).isEmpty();
+        }
+    }
+
+    @Test
+    void anEmptyUploadIsRefused() throws Exception {
+        try (AmqpBroker broker = AmqpBroker.startWithUsers(folder);
+                var management = new ManagementClient(broker)) {
+            management.refused(400, "the definitions are empty", "POST", "definitions", "");
+        }
+    }
+}

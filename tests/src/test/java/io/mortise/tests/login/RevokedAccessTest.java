@@ -1,0 +1,240 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.login;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
+
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.config.ConfigDirectory;
+import io.mortise.kernel.config.UsersFile;
+import io.mortise.tests.smoke.LogLines;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Access that the operator takes away is gone, as MQTT clients see it. */
+final class RevokedAccessTest {
+    private static final String AUTHORITATIVE = "security: {usersFile: authoritative}\n";
+    private static final String USERS =
+            """
+            users:
+              - {name: ann, password: '${env:ANN_PASSWORD}'}
+              - {name: bob, password: bob-secret, role: administrator}
+            rules:
+              - {principal: "User:*", pattern: factory}
+              - {principal: "User:ann", pattern: hr}
+              - {principal: "User:bob", pattern: hr}
+            """;
+    private static final String FEWER_USERS =
+            """
+            users:
+              - {name: ann, password: '${env:ANN_PASSWORD}'}
+            rules:
+              - {principal: "User:*", pattern: factory}
+            """;
+
+    private final LogLines log = new LogLines("io.mortise.kernel.security.UsersImport");
+    private final Map<String, String> environment = new HashMap<>(Map.of("ANN_PASSWORD", "old"));
+
+    @TempDir private Path folder;
+    private @Nullable EmbeddedBroker broker;
+    private int port;
+
+    @AfterEach
+    void stop() {
+        log.close();
+        if (broker != null) {
+            broker.close();
+        }
+    }
+
+    private void restart(String config, String users) throws Exception {
+        if (broker != null) {
+            broker.close();
+            broker = null;
+        }
+        Files.writeString(folder.resolve("mortise.yaml"), QuickPasswords.CONFIG + config);
+        Files.writeString(folder.resolve("users.yaml"), users);
+        var conf = new ConfigDirectory(folder, environment);
+        UsersFile file = conf.users();
+        broker =
+                EmbeddedBroker.builder(folder.resolve("data"))
+                        .plugins("storage-segment", "auth-builtin", "protocol-mqtt")
+                        .config(conf)
+                        .users(file)
+                        .start();
+        port = broker.port("mqtt");
+    }
+
+    private String command(String line) {
+        var text = new StringWriter();
+        var out = new PrintWriter(text, true);
+        String[] words = (line + " --data " + folder.resolve("data")).split(" +");
+        assertThat(io.mortise.cli.Main.run(out, out, words)).as("%s: %s", line, text).isZero();
+        return text.toString();
+    }
+
+    /**
+     * @param login {@code NAME:PASSWORD}, or empty for a client without credentials
+     */
+    private String publish(String login, String topic) {
+        var builder = Mqtt5Client.builder().serverHost("127.0.0.1").serverPort(port);
+        if (!login.isEmpty()) {
+            String[] parts = login.split(":");
+            builder =
+                    builder.simpleAuth()
+                            .username(parts[0])
+                            .password(parts[1].getBytes(StandardCharsets.UTF_8))
+                            .applySimpleAuth();
+        }
+        Mqtt5BlockingClient client = builder.buildBlocking();
+        try {
+            client.connect();
+        } catch (Mqtt5ConnAckException refused) {
+            return "login refused";
+        }
+        try {
+            client.publishWith().topic(topic).qos(MqttQos.AT_LEAST_ONCE).send();
+            return "published";
+        } catch (Mqtt5PubAckException refused) {
+            return "publish refused";
+        } finally {
+            client.disconnect();
+        }
+    }
+
+    private String idOfRule(String pattern) {
+        return command("acl list")
+                .lines()
+                .filter(line -> line.contains(" " + pattern + " "))
+                .findFirst()
+                .orElseThrow()
+                .split(" ")[0];
+    }
+
+    @Test
+    void anAuthoritativeFileRemovesAndResetsWhatDiffers() throws Exception {
+        restart(AUTHORITATIVE, USERS);
+        assertThat(publish("ann:old", "hr/a")).isEqualTo("published");
+        assertThat(publish("bob:bob-secret", "hr/a")).isEqualTo("published");
+        assertThat(command("acl add --user ann extra"))
+                .contains("warning: users.yaml is authoritative");
+        assertThat(command("user put eve --generate")).contains("the next start undoes it");
+
+        environment.put("ANN_PASSWORD", "new");
+        restart(AUTHORITATIVE, FEWER_USERS);
+
+        assertThat(publish("ann:old", "factory/a")).isEqualTo("login refused");
+        assertThat(publish("ann:new", "factory/a")).isEqualTo("published");
+        assertThat(publish("ann:new", "hr/a")).isEqualTo("publish refused");
+        assertThat(publish("bob:bob-secret", "hr/a")).isEqualTo("publish refused");
+        assertThat(command("user list")).doesNotContain("bob", "eve");
+        assertThat(command("acl list")).hasLineCount(2);
+        log.await("Set the secrets of user 'ann'");
+        log.await("Removed user 'bob'");
+        log.await("(allow User:ann all on topic 'hr'), which is not in users.yaml");
+    }
+
+    @Test
+    void theAdministratorOfTheEnvironmentOutlivesAnAuthoritativeFile() throws Exception {
+        environment.put("MORTISE_ADMIN_USER", "root");
+        environment.put("MORTISE_ADMIN_PASSWORD", "root-secret");
+        restart(AUTHORITATIVE, FEWER_USERS);
+        environment.remove("MORTISE_ADMIN_PASSWORD");
+
+        restart(AUTHORITATIVE, FEWER_USERS);
+
+        assertThat(command("user list")).containsPattern("root +administrator");
+    }
+
+    @Test
+    void anEmptyAuthoritativeFileDoesNotOpenTheBroker() throws Exception {
+        restart(AUTHORITATIVE, FEWER_USERS);
+
+        assertThatThrownBy(() -> restart(AUTHORITATIVE, "# nothing\n"))
+                .hasMessageContaining("users.yaml is missing or has no user and no rule");
+
+        restart("", "");
+        assertThat(publish("", "other/a")).isEqualTo("publish refused");
+    }
+
+    @Test
+    void commandsWarnOfWhatTheFileWillBringBack() throws Exception {
+        restart("", USERS);
+
+        assertThat(command("user role bob none")).contains("the next start adds them again");
+        assertThat(command("user delete bob")).contains("warning: users.yaml has the user 'bob'");
+        assertThat(command("acl delete " + idOfRule("hr"))).contains("users.yaml has this rule");
+        assertThat(command("user put eve --generate")).doesNotContain("warning");
+        assertThat(command("user delete eve")).doesNotContain("warning");
+
+        Files.writeString(folder.resolve("users.yaml"), "");
+        assertThat(command("user delete ann")).doesNotContain("warning");
+    }
+
+    @Test
+    void theStartLogsHowTheStoreDiffersFromTheFile() throws Exception {
+        restart("", USERS);
+        command("user delete ann");
+        restart("", USERS);
+        log.await("Added user 'bob'");
+        log.await("Added user 'ann'");
+
+        environment.put("ANN_PASSWORD", "new");
+        restart("", FEWER_USERS);
+
+        log.await("Stored, but not in users.yaml: user 'bob'");
+        log.await("(allow User:ann all on topic 'hr')");
+        log.await("The password or signing secret of user 'ann' differs");
+        assertThat(publish("ann:old", "hr/a")).isEqualTo("published");
+    }
+
+    @Test
+    void aDenyRuleForAnonymousAppliesInAnyCase() throws Exception {
+        restart("", "rules: [{principal: 'User:*', pattern: hr}]");
+        assertThat(publish("", "hr/a")).isEqualTo("published");
+
+        command("acl add --deny --user anonymous hr");
+        command("acl add --user anonymous open");
+
+        assertThat(publish("", "hr/a")).isEqualTo("publish refused");
+        assertThat(publish("", "open/a")).isEqualTo("publish refused");
+    }
+
+    @Test
+    void theFirstExampleOfTheManualWorksOnANewBroker() throws Exception {
+        restart("", "");
+        Path page =
+                Path.of(
+                        System.getProperty("mortise.root"),
+                        "docs/administration/users-and-rules.md");
+        String password = "";
+        for (String line : Files.readString(page).split("```\n")[1].split("\n")) {
+            String words = line.replaceAll("^./mortise | +#.*|'", "");
+            if (words.startsWith("user put")) {
+                password = command(words + " --generate").split("secret: ")[1].split(" ")[0];
+            } else if (!words.contains("ID...")) {
+                command(words);
+            }
+        }
+
+        assertThat(publish("ann:" + password, "factory/line1/temp")).isEqualTo("published");
+    }
+}

@@ -79,7 +79,7 @@ topics:
   # Topics that come into being because someone uses them.
   autoCreate:
 #    enabled: true
-#    limit: 1000                     # per tenant; what lies beyond goes to the catch-all topic `mqtt`
+#    limit: 1000                     # per tenant, and twice as many for names unlike the others; the rest goes to the catch-all topic `mqtt`
 
 # Memory and housekeeping of the logs of this node.
 logs:
@@ -124,6 +124,7 @@ connectors:
 # What the broker tells about itself: see docs/administration/monitoring.md.
 monitoring:
 #  sysIntervalSeconds: 10            # how often the MQTT topics below $SYS/broker/ are brought up to date; 0: there are none
+#  oldTransactionSeconds: 300        # an open transaction of this age raises an alarm
 
 # Settings of plugins, by their id; each plugin's README lists them.
 plugins:

@@ -19,6 +19,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} runs but does not serve"
           description: mortise status says what it waits for.
+      - alert: MortiseAlarm
+        expr: mortise_broker_alarms > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has the alarm {{ $labels.alarm }}"
+          description: mortise status says what is wrong and what to do.
       - alert: MortiseRestarting
         expr: resets(mortise_process_uptime_seconds[30m]) >= 3
         labels: {severity: warning}

@@ -12,6 +12,8 @@ tests:
       - {series: 'up{job="mortise", instance="well"}', values: 1+0x60}
       - {series: 'mortise_broker_ready{job="mortise", instance="sick"}', values: 0+0x60}
       - {series: 'mortise_broker_ready{job="mortise", instance="well"}', values: 1+0x60}
+      - {series: 'mortise_broker_alarms{job="mortise", instance="sick", alarm="disk-full"}', values: 1+0x60}
+      - {series: 'mortise_broker_alarms{job="mortise", instance="well", alarm="disk-full"}', values: 0+0x60}
       - {series: 'mortise_process_uptime_seconds{job="mortise", instance="sick"}', values: 10+60x4 10+60x4 10+60x4 10+60x4 10+60x4 10+60x4 10+60x4 10+60x4 10+60x4 10+60x4 10+60x4 10+60x4}
       - {series: 'mortise_process_uptime_seconds{job="mortise", instance="well"}', values: 10+60x60}
       - {series: 'mortise_plugin_failed{job="mortise", instance="sick"}', values: 1+0x60}
@@ -81,6 +83,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="MortiseDown"}', value: 1}
           - {labels: '{alertname="MortiseNotReady"}', value: 1}
+          - {labels: '{alertname="MortiseAlarm"}', value: 1}
           - {labels: '{alertname="MortiseRestarting"}', value: 1}
           - {labels: '{alertname="MortisePluginFailed"}', value: 1}
           - {labels: '{alertname="MortiseMetadataUnavailable"}', value: 1}

@@ -23,14 +23,14 @@ const TOPICS_SHOWN = 6;
 interface Health {
   ready: boolean;
   waitingFor: string[];
-  degraded: string[];
+  alarms: { name: string; message: string }[];
 }
 
 export function Overview() {
   const statistics = useStatistics(SECONDS);
   const health = useResource<Health>("/health").data;
   const cluster = useResource<Cluster>("/cluster", {}, 0).data;
-  const troubles = health ? [...health.waitingFor, ...health.degraded] : [];
+  const troubles = health ? [...health.waitingFor, ...health.alarms.map((it) => `${it.name}: ${it.message}`)] : [];
   const state = health && (
     <Badge tone={troubles.length ? "warning" : "good"}>
       {!health.ready ? "not ready" : troubles.length ? "degraded" : "healthy"}

@@ -4,21 +4,78 @@ package io.mortise.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 import java.io.PrintWriter;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** {@code status}. */
 @Command(name = "status", description = "Shows whether the broker serves, and where.")
 final class StatusCommand extends BrokerCommand {
+    private static final long POLL_MILLIS = 100;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            arity = "0..1",
+            fallbackValue = "60",
+            description =
+                    "Waits until the broker is ready (default: 60 s). Exit code 1: it is not ready"
+                            + " by then, or a plugin that it needs has failed.")
+    private @Nullable Integer waitSeconds;
+
     @Override
     void run(ControlClient broker) {
-        JsonNode health = broker.get("/health");
+        JsonNode health = waitSeconds == null ? broker.get("/health") : await(broker, waitSeconds);
+        print(broker, health);
+        if (waitSeconds != null && !health.path("ready").asBoolean()) {
+            throw CommandFailure.refused("the broker is not ready");
+        }
+    }
+
+    /** Returns the last health that the broker reported. It may not have started yet. */
+    private static JsonNode await(ControlClient broker, int seconds) {
+        if (seconds < 0) {
+            throw CommandFailure.misused("--wait needs 0 or more seconds");
+        }
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        while (System.nanoTime() - deadline < 0) {
+            try {
+                JsonNode health = broker.get("/health");
+                if (health.path("ready").asBoolean() || waitsForFailedPlugin(health)) {
+                    return health;
+                }
+            } catch (CommandFailure notStartedYet) {
+                // The last attempt reports it.
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        }
+        return broker.get("/health");
+    }
+
+    private static boolean waitsForFailedPlugin(JsonNode health) {
+        return health.path("waitingFor")
+                .valueStream()
+                .anyMatch(it -> it.asText().contains("has failed"));
+    }
+
+    private void print(ControlClient broker, JsonNode health) {
         JsonNode cluster = broker.get("/cluster");
         PrintWriter out = out();
         out.println("ready     " + (health.path("ready").asBoolean() ? "yes" : "no"));
         health.path("waitingFor").forEach(it -> out.println("          " + it.asText()));
-        health.path("degraded").forEach(it -> out.println("degraded  " + it.asText()));
+        JsonNode degraded = health.path("degraded");
+        for (int i = 0; i < degraded.size(); i++) {
+            String alarm = text(health.path("alarms").path(i), "name"); // Absent before 0.5.0.
+            out.println(
+                    "degraded  "
+                            + degraded.get(i).asText()
+                            + (alarm.isEmpty() ? "" : " [" + alarm + "]"));
+        }
         out.println("version   " + text(cluster, "version"));
         out.println("cluster   " + text(cluster, "clusterId"));
         out.println("node      " + text(cluster.path("node"), "id"));

@@ -10,6 +10,7 @@ import io.mortise.kernel.config.ConfigException;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
+import io.mortise.kernel.runtime.GcWatchdog;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.RefusedException;
 
@@ -193,6 +194,7 @@ public final class Main {
             TrainingRun.serve(builder, Main::logReadiness);
             return 0;
         }
+        GcWatchdog.start();
         builder.usualPorts();
         UsersFile users = conf(directories).users();
         if (users != null) {

@@ -137,16 +137,35 @@ public interface Administration {
     record Event(Response response, @Nullable String id) {}
 
     /**
+     * A condition that an operator must correct.
+     *
+     * @param name the kind of condition, such as {@code disk-full}; later versions may add kinds
+     * @param message what is wrong and what to do
+     */
+    record Alarm(String name, String message) {}
+
+    /**
      * How the broker is.
      *
      * @param waitingFor in plain words, per thing that is not ready
      * @param degraded in plain words, per thing that an operator must mend while the broker serves
+     * @param alarms the same conditions as {@code degraded}, each with the name of its kind
      */
     record Health(
             boolean live,
             boolean ready,
             java.util.List<String> waitingFor,
-            java.util.List<String> degraded) {
+            java.util.List<String> degraded,
+            java.util.List<Alarm> alarms) {
+        /** For conditions that have no names. */
+        public Health(
+                boolean live,
+                boolean ready,
+                java.util.List<String> waitingFor,
+                java.util.List<String> degraded) {
+            this(live, ready, waitingFor, degraded, java.util.List.of());
+        }
+
         /** Of a broker where nothing is damaged. */
         public Health(boolean live, boolean ready, java.util.List<String> waitingFor) {
             this(live, ready, waitingFor, java.util.List.of());

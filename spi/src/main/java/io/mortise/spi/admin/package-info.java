@@ -5,7 +5,7 @@
  * and HTTP.
  */
 @NullMarked
-@Version("0.1.2")
+@Version("0.1.3")
 @Export
 package io.mortise.spi.admin;
 

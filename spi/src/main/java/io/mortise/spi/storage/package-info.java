@@ -6,7 +6,7 @@
  * kernel's.
  */
 @NullMarked
-@Version("1.0.0")
+@Version("1.1.0")
 @Export
 package io.mortise.spi.storage;
 

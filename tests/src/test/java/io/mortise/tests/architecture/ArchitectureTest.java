@@ -64,6 +64,8 @@ final class ArchitectureTest {
                                     "io.mortise.connector.kafkaconnect.plugin.PluginFolders",
                                     "io.mortise.connector.kafkaconnect.plugin.Archive")
                             ::contains,
+                    "reads the operator's file and needs an event loop before any client connects",
+                    "io.mortise.protocol.amqp.management.DefinitionsFile"::equals,
                     "files are the other system",
                     in("io.mortise.connector.file"),
                     "reads conf/ and sets the signal handler before there is a broker",

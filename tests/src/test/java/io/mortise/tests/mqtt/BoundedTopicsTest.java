@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.UUID;
 
 /** Past the bound on topics that come into being by use, the catch-all takes what is published. */
 class BoundedTopicsTest {
@@ -38,6 +39,27 @@ class BoundedTopicsTest {
             assertThat(topics.find(TenantId.DEFAULT, "level0")).isNotNull();
             assertThat(topics.find(TenantId.DEFAULT, "level4")).isNull();
             assertThat(topics.find(TenantId.DEFAULT, "mqtt")).isNotNull();
+            client.disconnect();
+        }
+    }
+
+    @Test
+    void aFleetLeavesRoomForOtherTopics(@TempDir Path data) throws Exception {
+        String yaml = "topics: {defaults: {partitions: 1}, autoCreate: {limit: 10}}";
+        try (MqttBroker broker = MqttBroker.start(data, yaml)) {
+            Mqtt5BlockingClient client = connected(broker.mqttPort(), "fleet");
+            for (int i = 0; i < 100; i++) {
+                publish(client, new UUID(i, 31L * i) + "/telemetry", 1, "m");
+            }
+            publish(client, "factory/line1", 1, "m");
+            Topics topics = broker.broker().topics();
+            topics.createAutomatically(TenantId.DEFAULT, "orders").toCompletableFuture().get();
+
+            assertThat(topics.all(TenantId.DEFAULT))
+                    .filteredOn(topic -> !topic.internal())
+                    .map(topic -> topic.name())
+                    .hasSize(13)
+                    .contains("mqtt", "factory", "orders");
             client.disconnect();
         }
     }

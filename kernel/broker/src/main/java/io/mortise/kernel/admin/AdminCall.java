@@ -163,6 +163,14 @@ public final class AdminCall {
             return AdminJson.MAPPER.readTree(request.body());
         } catch (JsonProcessingException e) {
             String message = e.getOriginalMessage();
+            if (message.startsWith("Token count")) {
+                throw new RefusedException(
+                        Reason.TOO_LARGE,
+                        "the body has more than %d JSON tokens (names, values and brackets), which is about %d small messages. Send several smaller requests"
+                                .formatted(
+                                        AdminJson.MAX_REQUEST_TOKENS,
+                                        AdminJson.MAX_REQUEST_TOKENS / 6));
+            }
             throw invalid(
                     message.startsWith("Duplicate field")
                             ? "the body has the member"

@@ -37,7 +37,7 @@ public final class ClusterRoutes {
         row.put("node", broker.self());
         row.put("nodes", broker.nodes());
         row.put("metadata", Map.of("carrier", carrier, "version", image.version()));
-        row.put("topics", image.topics().size());
+        row.put("topics", image.topics().values().stream().filter(it -> !it.internal()).count());
         row.put("users", image.users().size());
         row.put("rules", image.rules().size());
         row.put("connectors", image.connectors().size());

@@ -82,11 +82,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -152,6 +151,7 @@ final class BrokerLifecycle implements AutoCloseable {
             this.disks = options.logDisks(files);
             this.logs = openLogs();
             openTopics();
+            openAlarms();
             openSecurity();
             openPluginsThatServe();
         } catch (IOException | RuntimeException | InterruptedException | Error failed) {
@@ -314,7 +314,6 @@ final class BrokerLifecycle implements AutoCloseable {
                                                         "mortise-writer-" + writer.name(), writer),
                                         leadership));
         closings.push(opened.logs()::close);
-        readiness.degraded(() -> degraded(opened.logs()));
         plugins.register(
                 new StorageActivator(
                         environment, opened.logs(), disks, this::topicName, stateIndex()));
@@ -347,19 +346,11 @@ final class BrokerLifecycle implements AutoCloseable {
         }
     }
 
-    private List<String> degraded(LogHost host) {
-        List<String> degraded = new ArrayList<>(host.outOfService());
-        host.damaged()
-                .forEach(
-                        it ->
-                                degraded.add(
-                                        "topic '"
-                                                + topicName(it.log().topicId())
-                                                + "' partition "
-                                                + it.log().partition()
-                                                + ": "
-                                                + it));
-        return degraded;
+    private void openAlarms() {
+        Duration oldTransaction =
+                Duration.ofSeconds(options.config().monitoring().oldTransactionSeconds());
+        var alarms = new Alarms(environment, logs.logs(), plugins, this::topicName, oldTransaction);
+        readiness.alarms(opened(alarms, Alarms::close)::active);
     }
 
     private String topicName(TopicId id) {

@@ -6,6 +6,7 @@ import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
+import io.mortise.spi.admin.Administration.Alarm;
 import io.mortise.spi.admin.Administration.Health;
 
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.function.Supplier;
  */
 final class Readiness {
     private final PluginHost plugins;
-    private volatile Supplier<List<String>> degraded = List::of;
+    private volatile Supplier<List<Alarm>> alarms = List::of;
     private volatile boolean started;
     private volatile boolean sessionsReplayed;
     private volatile BooleanSupplier loginPossible = () -> true;
@@ -43,9 +44,9 @@ final class Readiness {
         loginPossible = possible;
     }
 
-    /** Has asked what an operator must mend. */
-    void degraded(Supplier<List<String>> damage) {
-        degraded = damage;
+    /** Sets the source of the active alarms. */
+    void alarms(Supplier<List<Alarm>> source) {
+        alarms = source;
     }
 
     /** The broker is about to stop. */
@@ -60,7 +61,9 @@ final class Readiness {
     Health health() {
         List<String> waitingFor = underWay();
         waitingFor.addAll(missing());
-        return new Health(true, waitingFor.isEmpty(), waitingFor, degraded.get());
+        List<Alarm> active = alarms.get();
+        List<String> degraded = active.stream().map(Alarm::message).toList();
+        return new Health(true, waitingFor.isEmpty(), waitingFor, degraded, active);
     }
 
     /** What becomes ready by itself. */

@@ -1252,12 +1252,21 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [live, ready, waitingFor, degraded]
+                required: [live, ready, waitingFor, degraded, alarms]
                 properties:
                   live: {type: boolean}
                   ready: {type: boolean}
                   waitingFor: {type: array, items: {type: string}}
-                  degraded: {type: array, items: {type: string}, description: What an operator must mend}
+                  degraded: {type: array, items: {type: string}, description: The messages of the alarms}
+                  alarms:
+                    type: array
+                    description: What an operator must correct
+                    items:
+                      type: object
+                      required: [name, message]
+                      properties:
+                        name: {type: string, description: 'The kind, such as `disk-full`'}
+                        message: {type: string}
         default: {$ref: '#/components/responses/Refused'}
 
   /statistics:

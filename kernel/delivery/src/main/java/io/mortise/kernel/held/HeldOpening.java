@@ -3,6 +3,7 @@
 package io.mortise.kernel.held;
 
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.state.LogScan;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -24,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Finds or creates the log of held messages, and reads it. */
 final class HeldOpening {
-    static final String TOPIC = "__mortise_held";
+    static final String TOPIC = LogHost.HELD_TOPIC;
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldOpening.class);
     private static final Map<String, String> CONFIGS =

@@ -44,6 +44,7 @@ public final class EngineWriter implements Runnable {
     private final Directories directories;
     private final Clock clock;
     private final RingMemory memory;
+    private final DiskGuard disk;
     private final long unwrittenBound;
     private final AtomicLong unwrittenBytes = new AtomicLong();
 
@@ -80,6 +81,7 @@ public final class EngineWriter implements Runnable {
         this.clock = context.clock();
         this.rest = new BatchingDelay(clock, REST_NANOS, MOST_RESTS);
         this.memory = context.memory();
+        this.disk = new DiskGuard(engineName, engine, directory.toString(), context);
         this.unwrittenBound = context.options().unwrittenBytes();
         this.partitionMetrics = context.metrics();
         rounds =
@@ -124,6 +126,10 @@ public final class EngineWriter implements Runnable {
     /** For its thread: the engine's name, with the directory's number behind it from 1 on. */
     public String name() {
         return directory.isPrimary() ? engineName : engineName + "-" + directory.number();
+    }
+
+    DiskGuard disk() {
+        return disk;
     }
 
     /** Whether one more append of {@code bytes} is within the bound; one alone always is. */
@@ -181,6 +187,7 @@ public final class EngineWriter implements Runnable {
     /** Ends {@link #run} after the round under way. */
     void stop() {
         stopped = true;
+        disk.close();
         wake();
     }
 
@@ -282,28 +289,33 @@ public final class EngineWriter implements Runnable {
             return;
         }
         try {
-            write();
+            long bytes = write();
             force();
             rounds.add(1);
+            disk.written(bytes);
         } catch (IOException | RuntimeException | Error e) {
             fail(e); // whatever an engine throws: what it has of the round is unknown
         }
     }
 
-    private void write() throws IOException {
+    /** Returns the bytes of the round. */
+    private long write() throws IOException {
         long begin = clock.nanoTime();
         for (int i = 0; i < runCount; i++) {
             runs.get(i).append();
         }
         engine.flush();
         flushTime.record(clock.nanoTime() - begin);
+        long bytes = 0;
         for (int i = 0; i < runCount; i++) {
             WriteRun run = runs.get(i);
-            writtenBytes.add(run.bytes);
+            bytes += run.bytes;
             addUnwritten(-run.bytes);
             run.log().flushed(run, touched);
         }
+        writtenBytes.add(bytes);
         tell();
+        return bytes;
     }
 
     private void force() throws IOException {
@@ -340,6 +352,7 @@ public final class EngineWriter implements Runnable {
 
     private void fail(Throwable cause) {
         partitionMetrics.failedRounds.add(1);
+        disk.failed(cause);
         LOG.error(
                 "Storage engine {} in {}: a round of {} partitions failed; they reopen",
                 engineName,

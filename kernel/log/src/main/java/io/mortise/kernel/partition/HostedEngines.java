@@ -176,6 +176,10 @@ final class HostedEngines {
                 .toList();
     }
 
+    Collection<HostedEngine> all() {
+        return open.values();
+    }
+
     /** One of each engine. */
     Collection<HostedEngine> primaries() {
         return over(context.directories().primary());

@@ -100,7 +100,7 @@ final class LogControl {
             leadership.recovering(e.refusal()); // it is opened when that comes
         } catch (IOException e) {
             LOG.error("{}: where it lies cannot be told yet", id, e);
-            leadership.recovering(new Refusal(Reason.STORAGE_UNAVAILABLE, id + ": " + e));
+            leadership.recovering(cannotOpen(Reason.STORAGE_UNAVAILABLE));
             context.scheduler().schedule(this::open, PLACING_NANOS);
         } finally {
             lock.unlock();
@@ -210,8 +210,16 @@ final class LogControl {
         } else if (tries == most) {
             LOG.error("{}: cannot be opened; it is tried on, and not told any more", id, cause);
         }
-        leadership.withoutStorage(new Refusal(reason, id + ": cannot be opened: " + cause));
+        leadership.withoutStorage(cannotOpen(reason));
         context.scheduler().schedule(() -> again(epoch), delayNanos(tries));
+    }
+
+    private Refusal cannotOpen(Reason reason) {
+        return new Refusal(
+                reason,
+                log.label()
+                        + " cannot be opened. The broker keeps trying, and its log shows the"
+                        + " cause");
     }
 
     private void suspectDirectories() {
@@ -336,7 +344,7 @@ final class LogControl {
 
     /** Closes and deletes everything; open reads keep what they hold. */
     CompletableFuture<Void> delete() {
-        var gone = new Refusal(Reason.UNKNOWN_TOPIC, id + " is deleted");
+        var gone = new Refusal(Reason.UNKNOWN_TOPIC, log.label() + " is deleted");
         return end(gone).thenRunAsync(this::deleteClosed, context.scheduler()::execute);
     }
 

@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The partitions that this node leads, and the engines that keep them. The topic registry opens,
@@ -46,6 +48,9 @@ import java.util.function.Supplier;
  * <p>Any thread; nothing but {@link #register} and {@link #close()} blocks.
  */
 public final class LogHost implements AutoCloseable {
+    /** The only internal topic that clients fill directly, so a full disk refuses its appends. */
+    public static final String HELD_TOPIC = "__mortise_held";
+
     private static final Logger LOG = LoggerFactory.getLogger(LogHost.class);
 
     /** What an engine is opened with over a directory; may block. */
@@ -220,6 +225,36 @@ public final class LogHost implements AutoCloseable {
     /** What is out of service, and why, in plain words; partitions of no known directory, too. */
     public List<String> outOfService() {
         return kept.outOfService();
+    }
+
+    /** Reads the free space of all disks, which other programs may have filled. May block. */
+    public void checkDiskSpace() {
+        disksInService().forEach(DiskGuard::check);
+    }
+
+    /** Describes each disk whose engine refuses the records of clients for lack of space. */
+    public List<String> fullDisks() {
+        return disksInService().filter(DiskGuard::isFull).map(DiskGuard::fullMessage).toList();
+    }
+
+    /** Describes each engine whose last write failed, unless its disk is full or offline. */
+    public List<String> failedWrites() {
+        return disksInService()
+                .filter(disk -> !disk.isFull())
+                .map(DiskGuard::recentFailure)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private Stream<DiskGuard> disksInService() {
+        return engines.all().stream()
+                .filter(engine -> engine.directory().offline() == null)
+                .map(engine -> engine.writer().disk());
+    }
+
+    /** Returns a new tracker of the open transactions of all partitions. */
+    public OpenTransactions openTransactions() {
+        return new OpenTransactions(logs.values());
     }
 
     /** The partitions that are open, or to be opened, in a directory. */
@@ -409,7 +444,7 @@ public final class LogHost implements AutoCloseable {
     }
 
     private static CompletableFuture<Void> close(PartitionLog log) {
-        return log.control().end(new Refusal(Reason.NOT_LEADER, log.logId() + " is closed here"));
+        return log.control().end(new Refusal(Reason.NOT_LEADER, log.label() + " is closed here"));
     }
 
     /** Closes a partition and deletes its log; if that is out of reach, when it comes back. */

@@ -6,7 +6,6 @@ package io.mortise.kernel.partition;
 import io.mortise.kernel.partition.CommitRule.Progress;
 import io.mortise.kernel.partition.LogStatus.Phase;
 import io.mortise.spi.Durability;
-import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.storage.LogStorage;
 
@@ -180,7 +179,8 @@ final class LogRounds {
 
     /** A round that held this log failed: it leads no more until it is opened again. */
     void failed(Throwable cause, List<CallbackDispatcher> touched) {
-        var why = new Refusal(Reason.STORAGE_UNAVAILABLE, status.id + ": writing failed: " + cause);
+        Refusal why =
+                log.cannotWrite("its storage failed. Try again; 'mortise status' shows the cause");
         boolean wasProven;
         status.lock.lock();
         try {

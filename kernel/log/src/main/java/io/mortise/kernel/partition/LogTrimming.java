@@ -64,7 +64,9 @@ final class LogTrimming {
             return open == null ? log.unavailable() : advanceStart(open, offset);
         } catch (IOException e) {
             LOG.error("{}: start cannot be advanced to {}", id, offset, e);
-            return new Refusal(Reason.STORAGE_FAILED, id + ": start cannot be advanced: " + e);
+            return new Refusal(
+                    Reason.STORAGE_FAILED,
+                    log.label() + ": cannot delete records; the broker's log shows the cause");
         } finally {
             control.lock.unlock();
         }
@@ -77,10 +79,11 @@ final class LogTrimming {
         if (offset > log.highWatermark()) {
             return new Refusal(
                     Reason.OFFSET_OUT_OF_RANGE,
-                    id + ": start " + offset + " is past the end " + log.highWatermark());
+                    log.label() + ": start " + offset + " is past the end " + log.highWatermark());
         }
         if (offset > open.endOffset()) {
-            return new Refusal(Reason.BUSY, id + ": offset " + offset + " is not written yet");
+            return new Refusal(
+                    Reason.BUSY, log.label() + ": offset " + offset + " is not written yet");
         }
         try {
             control.generations().drop(open, offset);

@@ -50,6 +50,7 @@ final class LogsByDirectory implements Directories.Keeper {
     @Override
     public void back(LogDirectory directory) {
         engines.over(directory).forEach(doomed::delete);
+        engines.over(directory).forEach(it -> it.writer().disk().forgetFailure());
         for (PartitionLog log : logs) {
             if (Objects.equals(log.directoryId(), directory.id())) {
                 context.scheduler().execute(log.control()::retry);

@@ -5,6 +5,7 @@ package io.mortise.kernel.partition;
 
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.LogId;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.AckLevel;
@@ -68,6 +69,15 @@ final class PartitionLog implements TransactionalPartition {
     }
 
     // What it is.
+
+    /** Names the partition in messages for clients and operators. */
+    String label() {
+        return "topic '" + topic.name() + "' partition " + id.partition();
+    }
+
+    Refusal cannotWrite(String cause) {
+        return new Refusal(Reason.STORAGE_UNAVAILABLE, label() + " cannot be written: " + cause);
+    }
 
     @Override
     public Topic topic() {

@@ -8,7 +8,6 @@ import io.mortise.kernel.partition.LogStatus.Phase;
 import io.mortise.kernel.partition.ProducerStates.DuplicateBatch;
 import io.mortise.kernel.partition.ProducerStates.Verdict;
 import io.mortise.kernel.record.TransactionMarker;
-import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AckLevel;
@@ -28,9 +27,9 @@ import java.util.concurrent.Executor;
 final class Sequencer {
     private final PartitionLog log;
     private final PartitionContext context;
-    private final LogId id;
     private final LogStatus status;
     private final LogRounds rounds;
+    private final boolean holdsClientRecords;
     private final Refusal ringFull;
     private final Refusal writerBehind;
     private final Refusal offsetsSpent;
@@ -41,9 +40,10 @@ final class Sequencer {
     Sequencer(PartitionLog log, PartitionContext context) {
         this.log = log;
         this.context = context;
-        this.id = log.logId();
         this.status = log.status();
         this.rounds = log.rounds();
+        this.holdsClientRecords =
+                !log.topic().internal() || log.topic().name().equals(LogHost.HELD_TOPIC);
         PartitionOptions options = context.options();
         this.ringFull = busy("the ring of " + options.ringBytes() + " bytes is full");
         this.writerBehind = busy(options.unwrittenBytes() + " bytes wait to be written");
@@ -51,7 +51,7 @@ final class Sequencer {
     }
 
     private Refusal busy(String why) {
-        return new Refusal(Reason.BUSY, id + ": " + why);
+        return new Refusal(Reason.BUSY, log.label() + ": " + why);
     }
 
     /**
@@ -132,13 +132,20 @@ final class Sequencer {
             return into.refused(
                     new Refusal(
                             Reason.FENCED_EPOCH,
-                            id + ": epoch is " + status.leaderEpoch + ", not " + expectedEpoch));
+                            log.label()
+                                    + ": epoch is "
+                                    + status.leaderEpoch
+                                    + ", not "
+                                    + expectedEpoch));
         }
         if (AppendCheck.produced(batches, batches.readerIndex())) {
             Verdict verdict = judge(batches, marker);
             if (verdict != Verdict.IN_ORDER) {
                 return judged(verdict, batches, into);
             }
+        }
+        if (target.disk().isFull() && marker == null && holdsClientRecords) {
+            return into.refused(log.cannotWrite(target.disk().fullMessage()));
         }
         if (!target.admits(batches.readableBytes())) {
             return into.refused(writerBehind);
@@ -159,7 +166,7 @@ final class Sequencer {
     /** Of a batch that is not its producer's next. */
     private boolean judged(Verdict verdict, ByteBuf batch, Placement into) {
         if (verdict != Verdict.DUPLICATE) {
-            String message = id + ": " + describe(batch, batch.readerIndex());
+            String message = log.label() + ": " + describe(batch, batch.readerIndex());
             return into.refused(new Refusal(verdict.reason(), message));
         }
         DuplicateBatch earlier = status.state.duplicate();

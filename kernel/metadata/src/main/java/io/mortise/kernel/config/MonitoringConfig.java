@@ -6,10 +6,14 @@ package io.mortise.kernel.config;
  * The section {@code monitoring} of mortise.yaml.
  *
  * @param sysIntervalSeconds between updates of the {@code $SYS} topics; 0: there are none
+ * @param oldTransactionSeconds the age at which an open transaction raises an alarm
  */
-public record MonitoringConfig(int sysIntervalSeconds) {
+public record MonitoringConfig(int sysIntervalSeconds, int oldTransactionSeconds) {
     static MonitoringConfig read(Section section) throws ConfigException {
-        var config = new MonitoringConfig(section.integer("sysIntervalSeconds", 10, 0, 86_400));
+        var config =
+                new MonitoringConfig(
+                        section.integer("sysIntervalSeconds", 10, 0, 86_400),
+                        section.integer("oldTransactionSeconds", 300, 1, Integer.MAX_VALUE));
         section.done();
         return config;
     }

@@ -29,6 +29,10 @@ import java.util.UUID;
 
 /** What a command on topics changes. Pure but for the look at which storage engines there are. */
 final class TopicDecisions {
+    private static final int LARGE_FAMILY_DIVISOR = 10;
+
+    private final NameFamilies families = new NameFamilies();
+
     /** A topic's row names them all. */
     private static final int MOST_GENERATIONS = 1_000;
 
@@ -68,7 +72,7 @@ final class TopicDecisions {
                             + "' does not exist, and topics.autoCreate.enabled is false");
         }
         int present = image.names(spec.tenant()).autoCreated();
-        if (present >= policy.autoCreateLimit() && !spec.name().equals(TopicNames.CATCH_ALL)) {
+        if (!hasRoom(image, spec, present) && !spec.name().equals(TopicNames.CATCH_ALL)) {
             throw new RefusedException(
                     Reason.QUOTA_EXCEEDED,
                     "topic '"
@@ -80,6 +84,18 @@ final class TopicDecisions {
                             + " topics that were created by use, topics.autoCreate.limit is "
                             + policy.autoCreateLimit());
         }
+    }
+
+    /**
+     * A fleet that names a topic after each device reaches the limit alone. So that other clients
+     * can still create topics, twice the limit applies to names that are not of a large family.
+     */
+    private boolean hasRoom(MetadataImage image, TopicSpec spec, int present) {
+        int limit = policy.autoCreateLimit();
+        return present < limit
+                || (present < 2L * limit
+                        && families.size(image, spec.tenant(), spec.name())
+                                < limit / LARGE_FAMILY_DIVISOR);
     }
 
     private Change<TopicId> create(TopicId id, TopicSpec spec, boolean automatically) {

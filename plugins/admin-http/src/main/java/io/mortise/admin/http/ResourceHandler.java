@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Answers whole requests of one connection, one after the other: reading stops while a request is
@@ -142,10 +143,20 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
         append(body, health.waitingFor());
         body.append("],\"degraded\":[");
         append(body, health.degraded());
+        body.append("],\"alarms\":[");
+        body.append(
+                health.alarms().stream()
+                        .map(ResourceHandler::json)
+                        .collect(Collectors.joining(",")));
         return Responses.of(
                 good ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                 Responses.JSON,
                 body.append("]}\n").toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String json(Administration.Alarm alarm) {
+        return "{\"name\":%s,\"message\":%s}"
+                .formatted(Responses.quoted(alarm.name()), Responses.quoted(alarm.message()));
     }
 
     private static void append(StringBuilder body, List<String> texts) {

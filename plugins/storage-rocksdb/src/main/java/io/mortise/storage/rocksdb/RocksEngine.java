@@ -8,6 +8,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.storage.CorruptLogException;
+import io.mortise.spi.storage.DiskSpace;
 import io.mortise.spi.storage.KeyValueSpace;
 import io.mortise.spi.storage.KeyValueSpaces;
 import io.mortise.spi.storage.LogConfig;
@@ -38,7 +39,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * <p>After a failure of the database nothing is served until a log is opened anew, which closes the
  * database and opens it again: what it then holds is what counts.
  */
-final class RocksEngine implements StorageEngine, KeyValueSpaces {
+final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
     /** What to do where RocksDB meets bytes that fail their check. */
     static final String REMEDY =
             "what else it holds is served; restore the log from a backup or another copy, and check"
@@ -274,6 +275,11 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces {
         } catch (RocksDBException cause) {
             throw failed(what, cause);
         }
+    }
+
+    @Override
+    public long bytesAboveReserve() throws IOException {
+        return files.usableBytes() - settings.reserveBytes();
     }
 
     /**

@@ -8,11 +8,14 @@ import io.mortise.storage.segment.file.CommitFile;
 import java.io.IOException;
 
 /**
- * Stops appends before the disk is full, so that what must be written to go on (truncations,
- * copies, checkpoints) still can be; takes them again as soon as there is room. Writer thread.
+ * Keeps space free for what the engine must write to recover: truncations, copies and checkpoints.
+ * The kernel stops the records of clients at the reserve. This class refuses all appends at a
+ * quarter of it, so that the kernel's own state fits in between.
  */
 final class DiskReserve {
     private static final long GREATEST_CREDIT = 4 << 20;
+
+    private static final int LAST_RESERVE_DIVISOR = 4;
 
     private final FileLayer files;
     private final long reserveBytes;
@@ -25,13 +28,20 @@ final class DiskReserve {
         this.reserveBytes = reserveBytes;
     }
 
-    /** Refuses an append that would leave less than the reserve. */
+    /** Any thread. */
+    long bytesAbove() throws IOException {
+        return reserveBytes == 0 ? Long.MAX_VALUE : files.usableBytes() - reserveBytes;
+    }
+
+    /** Refuses an append that would leave less than a quarter of the reserve. Writer thread. */
     void require(SegmentLog log, int bytes) throws IOException {
         credit -= bytes;
         if (credit >= 0 || reserveBytes == 0) {
             return;
         }
-        long left = files.usableBytes() - reserveBytes - 2L * bytes; // written twice at most
+        long usable = files.usableBytes();
+        // An append is written twice at most.
+        long left = usable - reserveBytes / LAST_RESERVE_DIVISOR - 2L * bytes;
         if (left < 0) {
             throw new IOException(
                     "log "
@@ -45,7 +55,7 @@ final class DiskReserve {
                             + "' or '"
                             + log.active().name.path()
                             + "' is refused: the disk has "
-                            + (left + reserveBytes + 2L * bytes)
+                            + usable
                             + " bytes left, reserveBytes is "
                             + reserveBytes
                             + "; free space, and appends are taken again");

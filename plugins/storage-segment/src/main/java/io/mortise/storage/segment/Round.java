@@ -529,4 +529,8 @@ final class Round {
     void failAll(IOException cause) {
         fail(cause);
     }
+
+    DiskReserve reserve() {
+        return reserve;
+    }
 }

@@ -9,6 +9,7 @@ import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.storage.CheckableStorage;
 import io.mortise.spi.storage.CorruptLogException;
+import io.mortise.spi.storage.DiskSpace;
 import io.mortise.spi.storage.LogConfig;
 import io.mortise.spi.storage.LogStorage;
 import io.mortise.spi.storage.StorageContext;
@@ -31,7 +32,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Logs on one disk. {@link Round} has what the writer does, {@link Background} what happens aside.
  */
-final class SegmentEngine implements StorageEngine, CheckableStorage {
+final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final Registration directoryLock;
@@ -616,5 +617,10 @@ final class SegmentEngine implements StorageEngine, CheckableStorage {
         commit.close();
         packs.close();
         directoryLock.close();
+    }
+
+    @Override
+    public long bytesAboveReserve() throws IOException {
+        return round.reserve().bytesAbove();
     }
 }

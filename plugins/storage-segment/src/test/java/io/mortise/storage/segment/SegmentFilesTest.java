@@ -271,7 +271,7 @@ class SegmentFilesTest {
 
     @Test
     void appendsStopBeforeTheDiskIsFullAndGoOnWhenThereIsRoom() throws IOException {
-        EngineHarness harness = EngineBench.shipped(files, "reserveBytes", "5000000");
+        EngineHarness harness = EngineBench.shipped(files, "reserveBytes", "20000000");
         StorageEngine engine = harness.open();
         LogStorage log = open(engine, 1, Durability.DISK, 64 << 20);
         TestBatches.append(log, 1, 1, 100_000, 1);
@@ -286,7 +286,7 @@ class SegmentFilesTest {
                                     TestBatches.append(full, 1, 1, 100_000, i);
                                 }
                             })
-                    .hasMessageContaining("reserveBytes is 5000000")
+                    .hasMessageContaining("reserveBytes is 20000000")
                     .hasMessageContaining("extents/1-0.extent")
                     .hasMessageContaining(id(1).toString());
             log.close();

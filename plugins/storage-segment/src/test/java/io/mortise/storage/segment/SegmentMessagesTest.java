@@ -39,7 +39,7 @@ class SegmentMessagesTest {
             "(?s).*(restore|check the disk|free space|opened anew|start the release|raise).*";
 
     private final VolatileFileLayer files = new VolatileFileLayer();
-    private final EngineHarness harness = EngineBench.shipped(files, "reserveBytes", "5000000");
+    private final EngineHarness harness = EngineBench.shipped(files, "reserveBytes", "20000000");
     private StorageEngine engine;
     private LogStorage log;
 
@@ -146,7 +146,7 @@ class SegmentMessagesTest {
                             }
                         });
         assertSays(
-                message, ID.toString(), EXTENT, "commit", "at offset ", "reserveBytes is 5000000");
+                message, ID.toString(), EXTENT, "commit", "at offset ", "reserveBytes is 20000000");
     }
 
     @Test

@@ -16,6 +16,10 @@ final class Node {
     @Nullable String alternate;
 
     final Set<Binding> from = new LinkedHashSet<>();
+
+    /** The subset of {@link #from} that leads to exchanges. */
+    final Set<Binding> toExchanges = new LinkedHashSet<>(0);
+
     final Set<Binding> to = new LinkedHashSet<>();
 
     Node(Exchange exchange, @Nullable String alternate) {

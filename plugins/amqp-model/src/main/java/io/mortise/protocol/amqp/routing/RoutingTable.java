@@ -249,6 +249,9 @@ public final class RoutingTable {
                 return false;
             }
             source.matching.add(binding);
+            if (!binding.toQueue()) {
+                source.toExchanges.add(binding);
+            }
             addToDestination(binding);
             version = ++changes;
             return true;
@@ -304,8 +307,7 @@ public final class RoutingTable {
                 if (!node.exchange.isDecidedByKey()) {
                     return false;
                 }
-                node.from.forEach(
-                        it -> next.addAll(it.toQueue() ? List.of() : List.of(it.destination())));
+                node.toExchanges.forEach(it -> next.add(it.destination()));
                 String alternate = node.alternate;
                 next.addAll(alternate == null ? List.of() : List.of(alternate));
             }
@@ -355,6 +357,7 @@ public final class RoutingTable {
         }
         removed.bindings().add(binding);
         source.matching.remove(binding);
+        source.toExchanges.remove(binding);
         Set<Binding> to = destination(binding);
         if (to != null) {
             to.remove(binding);

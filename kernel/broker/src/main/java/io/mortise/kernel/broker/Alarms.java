@@ -1,0 +1,164 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.broker;
+
+import io.mortise.kernel.partition.LogHost;
+import io.mortise.kernel.partition.OpenTransactions;
+import io.mortise.kernel.plugin.PluginHost;
+import io.mortise.kernel.plugin.PluginState;
+import io.mortise.kernel.runtime.JvmMemory;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TopicId;
+import io.mortise.spi.admin.Administration.Alarm;
+import io.mortise.spi.runtime.Clock;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The conditions that an operator must correct while the broker runs. {@link #active} never blocks;
+ * what is slow to find out is sampled in the background.
+ */
+final class Alarms implements AutoCloseable {
+    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final double HEAP_ALARM_FRACTION = 0.85;
+    private static final double DIRECT_ALARM_FRACTION = 0.9;
+    private static final int MAX_ALARMS_PER_KIND = 100;
+
+    private final LogHost logs;
+    private final PluginHost plugins;
+    private final Function<TopicId, String> topicNames;
+    private final Clock clock;
+    private final Duration oldTransaction;
+    private final OpenTransactions transactions;
+    private final Registration sampling;
+    private volatile List<String> oldTransactions = List.of();
+    private volatile List<String> memoryPressure = List.of();
+
+    private enum Kind {
+        DISK_FULL,
+        WRITE_FAILED,
+        DIRECTORY_OFFLINE,
+        DATA_DAMAGED,
+        MEMORY_PRESSURE,
+        PLUGIN_FAILED,
+        OLD_TRANSACTION;
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /**
+     * @param oldTransaction the age at which an open transaction raises an alarm
+     */
+    Alarms(
+            PluginEnvironment environment,
+            LogHost logs,
+            PluginHost plugins,
+            Function<TopicId, String> topicNames,
+            Duration oldTransaction) {
+        this.logs = logs;
+        this.plugins = plugins;
+        this.topicNames = topicNames;
+        this.clock = environment.clock();
+        this.oldTransaction = oldTransaction;
+        this.transactions = logs.openTransactions();
+        for (Kind kind : Kind.values()) {
+            environment
+                    .metrics()
+                    .kernel()
+                    .gauge(
+                            "mortise_broker_alarms",
+                            "Active alarms of a kind",
+                            () -> messages(kind).count(),
+                            "alarm",
+                            kind.label());
+        }
+        this.sampling = environment.scheduler().repeat(this::sample, SAMPLE_NANOS);
+    }
+
+    List<Alarm> active() {
+        List<Alarm> alarms = new ArrayList<>();
+        for (Kind kind : Kind.values()) {
+            messages(kind).forEach(message -> alarms.add(new Alarm(kind.label(), message)));
+        }
+        return alarms;
+    }
+
+    private Stream<String> messages(Kind kind) {
+        Stream<String> messages =
+                switch (kind) {
+                    case DISK_FULL -> logs.fullDisks().stream();
+                    case WRITE_FAILED -> logs.failedWrites().stream();
+                    case DIRECTORY_OFFLINE -> logs.outOfService().stream();
+                    case DATA_DAMAGED -> damage();
+                    case MEMORY_PRESSURE -> memoryPressure.stream();
+                    case PLUGIN_FAILED -> failedPlugins();
+                    case OLD_TRANSACTION -> oldTransactions.stream();
+                };
+        return messages.limit(MAX_ALARMS_PER_KIND);
+    }
+
+    private Stream<String> damage() {
+        return logs.damaged().stream()
+                .map(
+                        range ->
+                                "topic '%s' partition %d: %s"
+                                        .formatted(
+                                                topicNames.apply(range.log().topicId()),
+                                                range.log().partition(),
+                                                range));
+    }
+
+    private Stream<String> failedPlugins() {
+        return plugins.list().stream()
+                .filter(plugin -> plugin.state() == PluginState.FAILED)
+                .map(plugin -> "plugin '" + plugin.id() + "' has failed: " + plugin.reason());
+    }
+
+    private void sample() {
+        sampleMemory();
+        oldTransactions =
+                transactions.olderThan(oldTransaction, clock.nanoTime()).stream()
+                        .limit(MAX_ALARMS_PER_KIND)
+                        .map(Alarms::describe)
+                        .toList();
+        logs.checkDiskSpace();
+    }
+
+    private static String describe(OpenTransactions.Oldest open) {
+        return ("a transaction has been open for %d s in topic '%s' partition %d. Consumers that"
+                        + " read committed records see nothing from offset %d on, until it ends or"
+                        + " times out")
+                .formatted(open.age().toSeconds(), open.topic(), open.partition(), open.offset());
+    }
+
+    private void sampleMemory() {
+        List<String> pressure = new ArrayList<>();
+        double heap = JvmMemory.liveHeapFraction();
+        if (heap >= HEAP_ALARM_FRACTION) {
+            pressure.add(full("heap", heap, "-Xmx"));
+        }
+        double direct = JvmMemory.directFraction();
+        if (direct >= DIRECT_ALARM_FRACTION) {
+            pressure.add(full("direct memory", direct, "-XX:MaxDirectMemorySize"));
+        }
+        memoryPressure = pressure;
+    }
+
+    private static String full(String memory, double fraction, String option) {
+        return "the %s is %d %% full. Raise %s in MORTISE_JAVA_OPTS, or reduce the load"
+                .formatted(memory, Math.round(fraction * 100), option);
+    }
+
+    @Override
+    public void close() {
+        sampling.close();
+    }
+}

@@ -1,0 +1,55 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.partition;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Measures how long the oldest open transaction of each partition has held back its last stable
+ * offset. Ages are as precise as the interval between calls, and begin anew at a restart. Not
+ * thread-safe.
+ */
+public final class OpenTransactions {
+    private final Collection<PartitionLog> logs;
+    private Map<PartitionLog, FirstSeen> open = Map.of();
+
+    private record FirstSeen(long offset, long nanos) {}
+
+    /** The oldest open transaction of a partition, which begins at {@code offset}. */
+    public record Oldest(String topic, int partition, long offset, Duration age) {}
+
+    OpenTransactions(Collection<PartitionLog> logs) {
+        this.logs = logs;
+    }
+
+    /** Takes a sample, and returns the transactions of at least that age, the oldest first. */
+    public List<Oldest> olderThan(Duration minimumAge, long nowNanos) {
+        Map<PartitionLog, FirstSeen> stillOpen = new HashMap<>();
+        List<Oldest> old = new ArrayList<>();
+        for (PartitionLog log : logs) {
+            long highWatermark = log.status().highWatermark;
+            long offset = log.status().lastStable;
+            if (offset >= highWatermark) {
+                continue;
+            }
+            FirstSeen seen = open.get(log);
+            if (seen == null || seen.offset != offset) {
+                seen = new FirstSeen(offset, nowNanos);
+            }
+            stillOpen.put(log, seen);
+            Duration age = Duration.ofNanos(nowNanos - seen.nanos);
+            if (age.compareTo(minimumAge) >= 0) {
+                old.add(new Oldest(log.topic().name(), log.index(), offset, age));
+            }
+        }
+        open = stillOpen;
+        old.sort(Comparator.comparing(Oldest::age).reversed());
+        return old;
+    }
+}

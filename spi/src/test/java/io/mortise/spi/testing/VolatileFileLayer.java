@@ -325,7 +325,8 @@ public sealed class VolatileFileLayer implements FileLayer permits SimulatedFile
 
     /** Refuses growth beyond the capacity, as ENOSPC. */
     void requireRoom(String path, long growth) throws IOException {
-        if (growth > 0 && growth > usableBytes()) {
+        // Counting the used bytes visits every file, so it is skipped if there is no limit.
+        if (growth > 0 && capacityBytes != Long.MAX_VALUE && growth > usableBytes()) {
             throw new IOException(
                     "cannot write "
                             + growth

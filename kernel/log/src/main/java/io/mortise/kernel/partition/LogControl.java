@@ -100,7 +100,7 @@ final class LogControl {
             leadership.recovering(e.refusal()); // it is opened when that comes
         } catch (IOException e) {
             LOG.error("{}: where it lies cannot be told yet", id, e);
-            leadership.recovering(cannotOpen(Reason.STORAGE_UNAVAILABLE));
+            leadership.recovering(cannotOpen(Reason.STORAGE_UNAVAILABLE, e));
             context.scheduler().schedule(this::open, PLACING_NANOS);
         } finally {
             lock.unlock();
@@ -210,16 +210,12 @@ final class LogControl {
         } else if (tries == most) {
             LOG.error("{}: cannot be opened; it is tried on, and not told any more", id, cause);
         }
-        leadership.withoutStorage(cannotOpen(reason));
+        leadership.withoutStorage(cannotOpen(reason, cause));
         context.scheduler().schedule(() -> again(epoch), delayNanos(tries));
     }
 
-    private Refusal cannotOpen(Reason reason) {
-        return new Refusal(
-                reason,
-                log.label()
-                        + " cannot be opened. The broker keeps trying, and its log shows the"
-                        + " cause");
+    private Refusal cannotOpen(Reason reason, Exception cause) {
+        return new Refusal(reason, log.label() + " cannot be opened: " + cause.getMessage());
     }
 
     private void suspectDirectories() {

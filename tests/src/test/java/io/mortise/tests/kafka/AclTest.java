@@ -146,7 +146,7 @@ class AclTest {
         assertThat(acls.refused("--add --allow-principal Group:staff --operation Read --topic t"))
                 .contains("User:name");
         assertThat(acls.refused(add + "--allow-host my.example --operation Read --topic t"))
-                .contains("matches nobody");
+                .contains("matches no client");
         assertThat(acls.refused(add + "--operation CreateTokens --user-principal User:x"))
                 .contains("no effect");
         assertThat(acls.refused(add + "--operation TwoPhaseCommit --transactional-id x"))

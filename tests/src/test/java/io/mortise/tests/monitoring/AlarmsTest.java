@@ -255,7 +255,10 @@ final class AlarmsTest {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             broker = builder().port("mqtt", taken.getLocalPort()).start();
 
-            awaitAlarm("plugin-failed", Integer.toString(taken.getLocalPort()));
+            awaitAlarm("plugin-failed", "plugin 'protocol-mqtt' has failed");
+            String port = Integer.toString(taken.getLocalPort());
+            assertThat(get("/api/v1/plugins")).contains(port);
+            assertThat(get("/health/ready")).doesNotContain(port);
             Result result = status(" --wait 600");
             assertThat(result.exitCode()).isOne();
             assertThat(result.output()).contains("the broker is not ready");

@@ -8,7 +8,8 @@ import java.util.Deque;
 
 /**
  * Ends a process whose garbage collector thrashes. Such a JVM can run for many minutes without an
- * {@link OutOfMemoryError}, while it serves nobody and its supervisor sees a live process.
+ * {@link OutOfMemoryError}. It answers no requests, but its supervisor does not restart it, because
+ * the process is still alive.
  */
 public final class GcWatchdog {
     /** The exit code of {@code -XX:+ExitOnOutOfMemoryError}. */

@@ -145,7 +145,8 @@ public final class SecurityRoutes {
             roles.give(call.tenant(), name, role).toCompletableFuture().join();
         }
         answer.put("first", open);
-        return withWarning(answer, warnings.userChanged(call.tenant(), name));
+        return withWarning(
+                answer, warnings.userChanged(call.tenant(), name, body.mentions("role")));
     }
 
     private static Map<String, Object> withWarning(

@@ -116,10 +116,15 @@ final class Alarms implements AutoCloseable {
                                                 range));
     }
 
+    /** Omits the cause, which can quote the configuration: the health route needs no login. */
     private Stream<String> failedPlugins() {
         return plugins.list().stream()
                 .filter(plugin -> plugin.state() == PluginState.FAILED)
-                .map(plugin -> "plugin '" + plugin.id() + "' has failed: " + plugin.reason());
+                .map(
+                        plugin ->
+                                "plugin '"
+                                        + plugin.id()
+                                        + "' has failed. 'mortise plugin list' shows the cause");
     }
 
     private void sample() {

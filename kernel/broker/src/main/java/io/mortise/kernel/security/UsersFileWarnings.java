@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * Tells an administrator that users.yaml will undo a change at the next start. Each method is
- * called after the change, reads the file, and returns null if the change lasts.
+ * called after the change, may read the file, and returns null if the change lasts.
  */
 public final class UsersFileWarnings {
     private static final String AUTHORITATIVE =
@@ -51,15 +51,16 @@ public final class UsersFileWarnings {
     }
 
     /** For a new user, or a new password, signing secret or role. */
-    public @Nullable String userChanged(TenantId tenant, String name) {
+    public @Nullable String userChanged(TenantId tenant, String name, boolean roleChanged) {
         if (mode == UsersFileMode.AUTHORITATIVE) {
             return AUTHORITATIVE;
         }
         boolean rulesReturn =
-                current().rules().stream()
-                        .filter(rule -> rule.tenant().equals(tenant))
-                        .filter(rule -> RulePrincipals.name(rule).equals(name))
-                        .anyMatch(rule -> rules.find(rule.id()) == null);
+                roleChanged
+                        && current().rules().stream()
+                                .filter(rule -> rule.tenant().equals(tenant))
+                                .filter(rule -> RulePrincipals.name(rule).equals(name))
+                                .anyMatch(rule -> rules.find(rule.id()) == null);
         return rulesReturn
                 ? ("users.yaml gives '%s' a role or rules that the user does not have now: change"
                                 + " them there too, or the next start adds them again")

@@ -39,7 +39,7 @@ public final class RuleValidator {
         if (!rule.host().equals("*") && HostRange.parse(rule.host()) == null) {
             return "host '"
                     + rule.host()
-                    + "' matches nobody: write an address, a network such as 10.1.0.0/16 or"
+                    + "' matches no client: write an address, a network such as 10.1.0.0/16 or"
                     + " fd00::/8, or '*'";
         }
         return rule.patternType() == PatternType.REGEX ? null : patternFault(rule);

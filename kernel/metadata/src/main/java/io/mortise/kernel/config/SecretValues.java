@@ -21,7 +21,9 @@ import java.util.regex.Pattern;
 final class SecretValues {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{(env|file):([^{}]+)}");
 
-    /** What a shell or a template would have replaced, and references inside a longer text. */
+    /**
+     * Matches unresolved placeholders: shell or template syntax, or a reference inside other text.
+     */
     private static final Pattern PLACEHOLDER =
             Pattern.compile("\\$\\{[^{}]*}|\\{\\{[^{}]*}}|.*\\$\\{(env|file):.*", Pattern.DOTALL);
 

@@ -31,11 +31,10 @@ import java.util.UUID;
 final class TopicDecisions {
     private static final int LARGE_FAMILY_DIVISOR = 10;
 
-    private final NameFamilies families = new NameFamilies();
-
     /** A topic's row names them all. */
     private static final int MOST_GENERATIONS = 1_000;
 
+    private final NameFamilies families = new NameFamilies();
     private final TopicPolicy policy;
     private final EngineCatalog engines;
     private final int nodeId;

@@ -41,7 +41,8 @@ final class UsersFileTest {
                         + " alone",
                 "pattern: 'q*', resource: queue | rules[0].pattern: pattern 'q*': only '*' alone",
                 "pattern: 'devices/%u/#'        | '%u' does not stand for the client",
-                "pattern: t, host: example.org  | rules[0].host: host 'example.org' matches nobody"
+                "pattern: t, host: example.org  | rules[0].host: host 'example.org' matches no"
+                        + " client"
             })
     void aRuleThatWouldDenyNothingIsRefused(String fields, String message) {
         assertThatThrownBy(

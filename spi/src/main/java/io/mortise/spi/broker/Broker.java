@@ -6,6 +6,7 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Security;
 
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,11 @@ public interface Broker {
     }
 
     Security security();
+
+    /** The memory that clients may make this node use. Always the same. */
+    default MemoryBudget memory() {
+        return MemoryBudget.UNLIMITED;
+    }
 
     /** Where protocols tell of their messages, for distributed traces. Always the same. */
     default Tracing tracing() {

@@ -5,7 +5,7 @@
  * seed: clock, scheduler, files. Only the kernel's runtime (and a test) makes real ones.
  */
 @NullMarked
-@Version("1.0.0")
+@Version("1.1.0")
 @Export
 package io.mortise.spi.runtime;
 

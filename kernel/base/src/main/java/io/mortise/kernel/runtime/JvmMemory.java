@@ -10,9 +10,13 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.util.List;
 
 /** Reads how full the memory of this JVM is. */
 public final class JvmMemory {
+    /** The heap of this JVM. */
+    public static final Heap HEAP = new OldGeneration();
+
     private JvmMemory() {}
 
     /**
@@ -20,18 +24,12 @@ public final class JvmMemory {
      * current use, that excludes garbage.
      */
     public static double liveHeapFraction() {
-        double fraction = 0;
-        for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-            // Only the pool of the old generation supports a usage threshold.
-            if (pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported()) {
-                MemoryUsage collected = pool.getCollectionUsage();
-                if (collected != null && collected.getMax() > 0) {
-                    long used = Math.min(collected.getUsed(), pool.getUsage().getUsed());
-                    fraction = Math.max(fraction, (double) used / collected.getMax());
-                }
-            }
-        }
-        return fraction;
+        return (double) HEAP.liveBytes() / OldGeneration.maxBytes();
+    }
+
+    /** Returns how much direct memory this JVM may allocate. */
+    public static long maxDirectBytes() {
+        return PlatformDependent.maxDirectMemory();
     }
 
     /** Returns how much of the direct memory is allocated, from 0 to 1. */
@@ -51,5 +49,54 @@ public final class JvmMemory {
                 .filter(it -> !it.getName().matches(".*(Cycles|Concurrent).*"))
                 .mapToLong(GarbageCollectorMXBean::getCollectionTime)
                 .sum();
+    }
+
+    private static final class OldGeneration implements Heap {
+        /** Only the pools of old generations support a usage threshold. */
+        private static final List<MemoryPoolMXBean> POOLS =
+                ManagementFactory.getMemoryPoolMXBeans().stream()
+                        .filter(it -> it.getType() == MemoryType.HEAP)
+                        .filter(MemoryPoolMXBean::isUsageThresholdSupported)
+                        .toList();
+
+        static long maxBytes() {
+            return POOLS.stream()
+                    .mapToLong(pool -> pool.getUsage().getMax())
+                    .filter(max -> max > 0)
+                    .max()
+                    .orElse(Runtime.getRuntime().maxMemory());
+        }
+
+        /** The old generation of G1 and ZGC may span the heap, but they need free room to work. */
+        @Override
+        public long capacityBytes() {
+            return Math.min(maxBytes(), Runtime.getRuntime().maxMemory() / 10 * 7);
+        }
+
+        @Override
+        public long occupiedBytes() {
+            long bytes = 0;
+            for (MemoryPoolMXBean pool : POOLS) {
+                bytes += pool.getUsage().getUsed();
+            }
+            return bytes;
+        }
+
+        @Override
+        public long liveBytes() {
+            long bytes = 0;
+            for (MemoryPoolMXBean pool : POOLS) {
+                MemoryUsage collected = pool.getCollectionUsage();
+                if (collected != null) {
+                    bytes += Math.min(collected.getUsed(), pool.getUsage().getUsed());
+                }
+            }
+            return bytes;
+        }
+
+        @Override
+        public void collect() {
+            System.gc();
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.partition.OpenTransactions;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginState;
+import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.runtime.JvmMemory;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TopicId;
@@ -26,12 +27,12 @@ import java.util.stream.Stream;
  */
 final class Alarms implements AutoCloseable {
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final double HEAP_ALARM_FRACTION = 0.85;
     private static final double DIRECT_ALARM_FRACTION = 0.9;
     private static final int MAX_ALARMS_PER_KIND = 100;
 
     private final LogHost logs;
     private final PluginHost plugins;
+    private final BrokerMemory memory;
     private final Function<TopicId, String> topicNames;
     private final Clock clock;
     private final Duration oldTransaction;
@@ -61,10 +62,12 @@ final class Alarms implements AutoCloseable {
             PluginEnvironment environment,
             LogHost logs,
             PluginHost plugins,
+            BrokerMemory memory,
             Function<TopicId, String> topicNames,
             Duration oldTransaction) {
         this.logs = logs;
         this.plugins = plugins;
+        this.memory = memory;
         this.topicNames = topicNames;
         this.clock = environment.clock();
         this.oldTransaction = oldTransaction;
@@ -146,20 +149,21 @@ final class Alarms implements AutoCloseable {
 
     private void sampleMemory() {
         List<String> pressure = new ArrayList<>();
-        double heap = JvmMemory.liveHeapFraction();
-        if (heap >= HEAP_ALARM_FRACTION) {
-            pressure.add(full("heap", heap, "-Xmx"));
+        String heap = memory.pressure();
+        if (heap != null) {
+            pressure.add(heap);
         }
         double direct = JvmMemory.directFraction();
         if (direct >= DIRECT_ALARM_FRACTION) {
-            pressure.add(full("direct memory", direct, "-XX:MaxDirectMemorySize"));
+            pressure.add(directMemoryFull(direct));
         }
         memoryPressure = pressure;
     }
 
-    private static String full(String memory, double fraction, String option) {
-        return "the %s is %d %% full. Raise %s in MORTISE_JAVA_OPTS, or reduce the load"
-                .formatted(memory, Math.round(fraction * 100), option);
+    private static String directMemoryFull(double fraction) {
+        return ("the direct memory is %d %% full. Raise -XX:MaxDirectMemorySize in"
+                        + " MORTISE_JAVA_OPTS, or reduce the load")
+                .formatted(Math.round(fraction * 100));
     }
 
     @Override

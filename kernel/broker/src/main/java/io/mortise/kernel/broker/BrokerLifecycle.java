@@ -49,8 +49,10 @@ import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.runtime.BackgroundThreads;
+import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.JvmMemory;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.SystemRandom;
@@ -112,6 +114,7 @@ final class BrokerLifecycle implements AutoCloseable {
     private final RandomGenerator random = SystemRandom.secure();
     private final VirtualThreadScheduler scheduler;
     private final BrokerMetrics metrics;
+    private final BrokerMemory memory;
     private final DiskFileLayer files;
     private final DataDirectory directory;
     private final Metadata metadata;
@@ -141,6 +144,7 @@ final class BrokerLifecycle implements AutoCloseable {
             this.scheduler = opened(new VirtualThreadScheduler("mortise"), it -> stop(it));
             this.metrics = opened(new BrokerMetrics(), BrokerMetrics::close);
             ProcessMetrics.register(metrics.kernel());
+            this.memory = opened(openMemory(), BrokerMemory::close);
             this.metadata = openMetadata();
             this.environment = new PluginEnvironment(clock, scheduler, random, metrics, metadata);
             this.listeners = opened(openListeners(), Listeners::close);
@@ -294,6 +298,11 @@ final class BrokerLifecycle implements AutoCloseable {
         }
     }
 
+    private BrokerMemory openMemory() {
+        long transitBytes = BrokerMemory.transitBytes(options.config().logs().ringBytes());
+        return new BrokerMemory(JvmMemory.HEAP, transitBytes, clock, scheduler, metrics.kernel());
+    }
+
     private TopicLogs openLogs() throws IOException, InterruptedException {
         DiskFileLayer states = files.below("partitions");
         var identity = new LogDirectoryIdentity(directory.clusterId(), directory.nodeId());
@@ -349,7 +358,8 @@ final class BrokerLifecycle implements AutoCloseable {
     private void openAlarms() {
         Duration oldTransaction =
                 Duration.ofSeconds(options.config().monitoring().oldTransactionSeconds());
-        var alarms = new Alarms(environment, logs.logs(), plugins, this::topicName, oldTransaction);
+        var alarms =
+                new Alarms(environment, logs.logs(), plugins, memory, this::topicName, oldTransaction);
         readiness.alarms(opened(alarms, Alarms::close)::active);
     }
 
@@ -425,7 +435,9 @@ final class BrokerLifecycle implements AutoCloseable {
                 opened(
                         new Postings(served, scheduler, files.below("postings"), metrics.kernel()),
                         Postings::close);
-        var logged = new DeliveryServices(served, opened(security), clock, scheduler, postings);
+        var logged =
+                new DeliveryServices(served, opened(security), clock, scheduler, postings)
+                        .with(memory);
         var positions = new Positions(logged, new StateCounters(metrics.kernel()));
         CompletionStage<Void> positionsRead = positions.start();
         var transactions =
@@ -452,7 +464,8 @@ final class BrokerLifecycle implements AutoCloseable {
                         opened(security),
                         listeners,
                         new LogDirectories(logs.logs(), disks),
-                        TracerActivator.open(environment, plugins));
+                        TracerActivator.open(environment, plugins),
+                        memory);
         broker = node;
         var requests = new PluginRequests(plugins);
         AdminRouter admin = openAdministration(node, served, connectors, requests);

@@ -11,6 +11,7 @@ import io.mortise.spi.broker.MetadataQuorum;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.broker.Tracing;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Security;
 
 import java.util.List;
@@ -30,6 +31,7 @@ final class NodeBroker implements Broker {
     private final Listeners listeners;
     private final LogDirectories directories;
     private final Tracing tracing;
+    private final MemoryBudget memory;
 
     /** With the list of endpoints that it was made from; replaced when they change. */
     private volatile List<Node> nodes;
@@ -45,7 +47,8 @@ final class NodeBroker implements Broker {
             Security security,
             Listeners listeners,
             LogDirectories directories,
-            Tracing tracing) {
+            Tracing tracing,
+            MemoryBudget memory) {
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.metadata = metadata;
@@ -58,6 +61,7 @@ final class NodeBroker implements Broker {
         this.listeners = listeners;
         this.directories = directories;
         this.tracing = tracing;
+        this.memory = memory;
         this.nodes = List.of(new Node(nodeId, List.of()));
         producerIds.putBy();
     }
@@ -90,6 +94,11 @@ final class NodeBroker implements Broker {
     @Override
     public Tracing tracing() {
         return tracing;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 
     @Override

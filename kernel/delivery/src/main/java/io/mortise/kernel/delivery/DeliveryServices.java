@@ -7,6 +7,7 @@ import io.mortise.kernel.postings.Postings;
 import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.Security;
 import io.netty.buffer.ByteBufAllocator;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param postings lets readers that are behind pass over what they do not want
  * @param held where delayed messages wait; null: they are appended at once, and queues alone hold
  *     them back
+ * @param memory decides whether clients may create new state
  */
 public record DeliveryServices(
         Topics topics,
@@ -29,7 +31,20 @@ public record DeliveryServices(
         Scheduler scheduler,
         ByteBufAllocator buffers,
         Postings postings,
-        @Nullable HeldMessages held) {
+        @Nullable HeldMessages held,
+        MemoryBudget memory) {
+    /** With unlimited memory. */
+    public DeliveryServices(
+            Topics topics,
+            Security security,
+            Clock clock,
+            Scheduler scheduler,
+            ByteBufAllocator buffers,
+            Postings postings,
+            @Nullable HeldMessages held) {
+        this(topics, security, clock, scheduler, buffers, postings, held, MemoryBudget.UNLIMITED);
+    }
+
     /** Without a place for delayed messages. */
     public DeliveryServices(
             Topics topics,
@@ -49,6 +64,13 @@ public record DeliveryServices(
 
     /** The same with a place for delayed messages. */
     public DeliveryServices with(HeldMessages delayed) {
-        return new DeliveryServices(topics, security, clock, scheduler, buffers, postings, delayed);
+        return new DeliveryServices(
+                topics, security, clock, scheduler, buffers, postings, delayed, memory);
+    }
+
+    /** Returns the same services with a memory budget. */
+    public DeliveryServices with(MemoryBudget budget) {
+        return new DeliveryServices(
+                topics, security, clock, scheduler, buffers, postings, held, budget);
     }
 }

@@ -1,6 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
+import io.mortise.spi.runtime.MemoryBudget;
 
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker;
@@ -46,6 +47,11 @@ record ActingBroker(Broker broker, Principal principal) implements Broker, Secur
     @Override
     public Registration onRevoked(RevocationListener listener) {
         return broker.security().onRevoked(listener);
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return broker.memory();
     }
 
     @Override

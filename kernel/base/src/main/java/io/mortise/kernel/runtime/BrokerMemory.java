@@ -1,0 +1,116 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.runtime;
+
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
+import io.mortise.spi.plugin.Metrics;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.MemoryBudget;
+import io.mortise.spi.runtime.Scheduler;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** The memory budget of a broker: a limit for state on the heap, and a pool for bytes in transit. */
+public final class BrokerMemory implements MemoryBudget, AutoCloseable {
+    private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** Direct memory for the engines' staging buffers and the allocator's own arenas. */
+    private static final long ENGINE_BYTES = 48L << 20;
+
+    private static final long MIN_TRANSIT_BYTES = 8L << 20;
+
+    private final HeapBudget state;
+    private final TransitPool transit;
+    private final Registration sampling;
+
+    /**
+     * Starts to watch the heap.
+     *
+     * @param transitBytes the size of the pool, usually {@link #transitBytes}
+     */
+    public BrokerMemory(
+            Heap heap, long transitBytes, Clock clock, Scheduler scheduler, Metrics metrics) {
+        Metrics.Counter refusals =
+                metrics.counter(
+                        "mortise_memory_state_refusals_total",
+                        "Requests for new state that were refused");
+        this.state = new HeapBudget(heap, clock, refusals);
+        this.transit = new TransitPool(transitBytes, clock);
+        registerGauges(metrics);
+        this.sampling = scheduler.repeat(this::sample, SAMPLE_NANOS);
+    }
+
+    /**
+     * Returns the size of the pool for this JVM. A frame is copied once on its way into a log, and
+     * responses need room too, so the pool gets a third of the free direct memory. Some protocols
+     * copy a frame to the heap, so it is at most a quarter of that.
+     *
+     * @param ringBytes the direct memory that the rings of the logs take
+     */
+    public static long transitBytes(long ringBytes) {
+        long direct = (JvmMemory.maxDirectBytes() - ringBytes - ENGINE_BYTES) / 3;
+        return Math.max(MIN_TRANSIT_BYTES, Math.min(direct, Runtime.getRuntime().maxMemory() / 4));
+    }
+
+    @Override
+    public @Nullable Refusal admit(String what) {
+        return state.admit(what);
+    }
+
+    @Override
+    public Reservation reserve(long bytes, Executor loop, Holder holder) {
+        return transit.reserve(bytes, loop, holder);
+    }
+
+    @Override
+    public @Nullable Registration tryReserve(long bytes) {
+        return transit.tryReserve(bytes);
+    }
+
+    @Override
+    public Registration charge(long bytes) {
+        return transit.charge(bytes);
+    }
+
+    /** Returns why new state is refused, or null if it is admitted. */
+    public @Nullable String pressure() {
+        return state.isFull() ? "new state is refused: " + state.usage() : null;
+    }
+
+    private void registerGauges(Metrics metrics) {
+        metrics.gauge(
+                "mortise_memory_state_bytes",
+                "Live heap after the last full collection",
+                state::liveBytes);
+        metrics.gauge(
+                "mortise_memory_state_limit_bytes",
+                "Live heap at which new state is refused",
+                state::limitBytes);
+        metrics.gauge(
+                "mortise_memory_transit_bytes",
+                "Bytes reserved for large frames and bodies",
+                transit::usedBytes);
+        metrics.gauge(
+                "mortise_memory_transit_limit_bytes",
+                "Bytes that can be reserved for large frames and bodies",
+                transit::limitBytes);
+        metrics.gauge(
+                "mortise_memory_transit_waiting",
+                "Large frames and bodies that wait for memory",
+                transit::waiting);
+    }
+
+    private void sample() {
+        state.sample();
+        transit.reportStalls();
+    }
+
+    @Override
+    public void close() {
+        sampling.close();
+    }
+}

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Files in memory that forget, at {@link #crash}, every byte, size, creation, rename and deletion
@@ -204,7 +203,7 @@ public sealed class VolatileFileLayer implements FileLayer permits SimulatedFile
     @Override
     public synchronized List<String> list(String directory) {
         checkPath(directory);
-        var found = new TreeSet<String>();
+        var found = new ArrayList<String>();
         String prefix = directory.isEmpty() ? "" : directory + "/";
         for (String path : names.keySet()) {
             addChild(found, prefix, path);
@@ -212,10 +211,11 @@ public sealed class VolatileFileLayer implements FileLayer permits SimulatedFile
         for (String path : directories) {
             addChild(found, prefix, path);
         }
+        found.sort(null);
         return List.copyOf(found);
     }
 
-    private static void addChild(Set<String> found, String prefix, String path) {
+    private static void addChild(List<String> found, String prefix, String path) {
         if (path.length() > prefix.length()
                 && path.startsWith(prefix)
                 && path.indexOf('/', prefix.length()) < 0) {

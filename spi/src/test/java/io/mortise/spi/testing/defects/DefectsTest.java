@@ -51,6 +51,7 @@ class DefectsTest {
 
     /** What the defects are built with adds none. */
     @Test
+    @Timeout(value = 1200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // five whole groups
     void withoutADefectAllIsWell() throws ClassNotFoundException {
         for (String group : List.of("AtDisk", "Promises", "Crashes", "Damage", "Resources")) {
             assertThat(run(group).getFailures()).as(group).isEmpty();

@@ -94,14 +94,18 @@ final class ReferenceLog implements LogStorage {
     }
 
     private void deleteLeftOver(Manifest manifest) throws IOException {
+        String dataPrefix = number + "-";
+        String manifestPrefix = number + ".";
         for (String name : files.list("")) {
+            if (!name.startsWith(dataPrefix) && !name.startsWith(manifestPrefix)) {
+                continue;
+            }
             boolean named = name.equals(Manifest.path(number));
             for (Manifest.Part part : manifest.parts()) {
                 named |= name.equals(DataFile.path(number, part.file()));
                 named |= name.equals(DataFile.indexPath(number, part.file()));
             }
-            boolean own = name.startsWith(number + "-") || name.startsWith(number + ".");
-            if (own && !named) {
+            if (!named) {
                 files.delete(name);
             }
         }

@@ -6,7 +6,7 @@ package io.mortise.kernel.record;
 import io.netty.buffer.ByteBuf;
 
 /** Zig-zag variable-length integers as Kafka's records use them. */
-final class Varint {
+public final class Varint {
     private Varint() {}
 
     static int sizeOfInt(int value) {
@@ -27,13 +27,26 @@ final class Varint {
         out.writeByte(rest);
     }
 
-    static void writeLong(ByteBuf out, long value) {
+    /** Writes 1 to 10 bytes. */
+    public static void writeLong(ByteBuf out, long value) {
         long rest = (value << 1) ^ (value >> 63);
         while ((rest & ~0x7FL) != 0) {
             out.writeByte((int) rest | 0x80);
             rest >>>= 7;
         }
         out.writeByte((int) rest);
+    }
+
+    /** Reads what {@link #writeLong} wrote, from a trusted source. */
+    public static long readLong(ByteBuf in) {
+        long zigzag = 0;
+        for (int shift = 0; ; shift += 7) {
+            byte next = in.readByte();
+            zigzag |= (next & 0x7FL) << shift;
+            if (next >= 0) {
+                return (zigzag >>> 1) ^ -(zigzag & 1);
+            }
+        }
     }
 
     private static int sizeOfUnsigned(int value) {

@@ -179,7 +179,8 @@ public final class CatchUpReader implements LogCursor.Reader {
         return order.inTransaction() || next() == feed.committed() && feed.inTransaction();
     }
 
-    private boolean reading() {
+    /** Returns true while a read is in progress. The taker is told to go on when it ends. */
+    public boolean reading() {
         return asking || cursor.reading();
     }
 
@@ -319,6 +320,7 @@ public final class CatchUpReader implements LogCursor.Reader {
     public void loaded(FetchedBatches batches) {
         if (feed.closed()) {
             batches.close();
+            goOn();
             return;
         }
         select(); // a filter may have come meanwhile

@@ -107,7 +107,7 @@ public final class DeliveryLoop {
         }
     }
 
-    /** Takes back {@link #join}; its subscriptions are gone already. */
+    /** Takes back {@link #join}. The caller removes the subscriptions. */
     public void leave(Subscriber subscriber) {
         keepers.remove(subscriber);
     }

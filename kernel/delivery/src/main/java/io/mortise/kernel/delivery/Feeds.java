@@ -28,6 +28,8 @@ import java.util.Map;
 public final class Feeds implements Topics.TopicListener {
     private static final long RETRY_NANOS = 50_000_000L;
 
+    private static final Feed[] NO_FEEDS = {};
+
     private final DeliveryLoop owner;
     private final Topics topics;
     private final Map<String, Integer> literal = new HashMap<>();
@@ -57,13 +59,14 @@ public final class Feeds implements Topics.TopicListener {
     }
 
     /** The level of a filter that says which topics may hold what it matches. */
-    static String firstLevel(AddressFilter filter) {
+    public static String firstLevel(AddressFilter filter) {
         String text = filter.text();
         int slash = text.indexOf('/');
         return slash < 0 ? text : text.substring(0, slash);
     }
 
-    private static boolean wildcard(String level) {
+    /** Returns true if a level of a filter is a wildcard. */
+    public static boolean wildcard(String level) {
         return level.equals("+") || level.equals("#");
     }
 
@@ -89,7 +92,9 @@ public final class Feeds implements Topics.TopicListener {
         } else {
             literal.merge(first, 1, Integer::sum);
         }
-        open(first);
+        if (!wildcard(first) || wildcards == 1) { // an earlier wildcard keeps all topics open
+            open(first);
+        }
         if (changes == null) {
             changes = topics.onChange(owner.turn().loop(), this);
         }
@@ -295,6 +300,16 @@ public final class Feeds implements Topics.TopicListener {
                 }
             }
         }
+    }
+
+    /**
+     * Returns the feeds of a topic by partition index; borrowed. An element is null while its
+     * partition has no leader, and the array is shorter than the topic until this loop has been
+     * told of a new topic or partition.
+     */
+    public @Nullable Feed[] of(Topic topic) {
+        TopicFeeds of = byTopic.get(topic.id());
+        return of == null ? NO_FEEDS : of.feeds;
     }
 
     /** The open feeds. */

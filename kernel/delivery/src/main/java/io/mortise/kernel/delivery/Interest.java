@@ -10,31 +10,33 @@ import io.mortise.spi.broker.AddressFilter;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The filters of a subscriber that keeps its position. Used on its loop. */
 final class Interest {
-    /** Most subscribers have one: that list is immutable, and the smallest there is. */
-    private List<AddressFilter> filters = List.of();
+    /** How often each filter was added. Most subscribers have one, in the smallest map there is. */
+    private Map<AddressFilter, Integer> filters = Map.of();
 
     private int version;
 
     void add(AddressFilter filter) {
         if (filters.isEmpty()) {
-            filters = List.of(filter);
+            filters = Map.of(filter, 1);
         } else {
-            changeable().add(filter);
+            changeable().merge(filter, 1, Integer::sum);
         }
         version++;
     }
 
     void remove(AddressFilter filter) {
-        changeable().remove(filter);
+        changeable().computeIfPresent(filter, (_, count) -> count == 1 ? null : count - 1);
         version++;
     }
 
-    private List<AddressFilter> changeable() {
-        filters = filters instanceof ArrayList ? filters : new ArrayList<>(filters);
+    private Map<AddressFilter, Integer> changeable() {
+        filters = filters instanceof LinkedHashMap ? filters : new LinkedHashMap<>(filters);
         return filters;
     }
 
@@ -46,7 +48,7 @@ final class Interest {
     /** What they look for in the partition of a feed; null for everything. */
     @Nullable Selection in(Feed feed, Postings postings) {
         List<AddressFilter> here = new ArrayList<>(filters.size());
-        for (AddressFilter filter : filters) {
+        for (AddressFilter filter : filters.keySet()) {
             if (Feeds.mayHold(feed.topic(), filter)) {
                 here.add(filter);
             }

@@ -30,6 +30,7 @@ public final class Publisher {
     private static final int PLACEMENTS = 4096;
 
     private final DeliveryServices services;
+    private final TenantId tenant;
     private final LoopTurn turn;
     private final TopicRoutes routes;
     private final RetainedSink retained;
@@ -47,6 +48,7 @@ public final class Publisher {
             UnstoredFanout unstored,
             ExactlyOnceGate marks) {
         this.services = services;
+        this.tenant = tenant;
         this.turn = turn;
         this.retained = retained;
         this.unstored = unstored;
@@ -179,6 +181,13 @@ public final class Publisher {
         PublishCallback callback = told;
         SequencedListener sequenced = heard;
         if (message.retained()) {
+            Refusal refusal =
+                    message.payload().isReadable() ? retained.admit(tenant, place.address) : null;
+            if (refusal != null) {
+                Publish refused = new Publish(who, message, exactlyOnce, told, heard);
+                turn.loop().execute(() -> refused.refuse(refusal));
+                return;
+            }
             message.payload().retain();
             RetainedPublish both =
                     new RetainedPublish(

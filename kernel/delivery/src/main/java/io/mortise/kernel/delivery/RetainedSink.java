@@ -3,6 +3,9 @@
 
 package io.mortise.kernel.delivery;
 
+import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Topic;
@@ -18,6 +21,11 @@ public interface RetainedSink {
      * among a topic's live subscribers when it is appended finds it here.
      */
     Lock placing();
+
+    /** Returns a refusal if there is no memory to retain a message at a new address, else null. */
+    default @Nullable Refusal admit(TenantId tenant, Address address) {
+        return null;
+    }
 
     /**
      * Makes a message its address's retained one, or with an empty payload forgets that.

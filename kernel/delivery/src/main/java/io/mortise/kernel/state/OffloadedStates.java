@@ -21,7 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -38,6 +38,9 @@ final class OffloadedStates<V> {
 
     /** Half of what tombstones stay for: an index that is older may miss one. */
     private static final long OLDEST_MILLIS = 12 * 3_600_000L;
+
+    /** Records that a replay applies before it moves their states to the index. */
+    private static final int REPLAYED_PER_WRITE = 4096;
 
     private final StateIndex index;
     private final StateCodec<V> codec;
@@ -61,6 +64,7 @@ final class OffloadedStates<V> {
 
         long writes;
         boolean writing;
+        int replayed;
     }
 
     OffloadedStates(StateIndex index, StateCodec<V> codec, DeliveryServices services) {
@@ -219,18 +223,18 @@ final class OffloadedStates<V> {
     }
 
     /** Shows the states that want to be looked at before a time. */
-    void due(long beforeMillis, StateIndex.DeadlineVisitor visitor) {
+    void due(long beforeMillis, int maxPerShard, StateIndex.DeadlineVisitor visitor) {
         try {
             for (int i = 0; i < StateLog.SHARDS; i++) {
-                index.due(i, beforeMillis, visitor);
+                index.due(i, beforeMillis, maxPerShard, visitor);
             }
         } catch (IOException | IllegalStateException e) {
             failed(e);
         }
     }
 
-    /** Shows the keys of a shard's states, but for those that came to be in memory since. */
-    void each(StateLog.Shard<V> shard, Consumer<String> visitor) {
+    /** Visits the key and the serialized state of each of a shard's rows in the index. */
+    void each(StateLog.Shard<V> shard, BiConsumer<String, ByteBuf> visitor) {
         try {
             index.each(shard.index, visitor);
         } catch (IOException e) {
@@ -256,17 +260,20 @@ final class OffloadedStates<V> {
         final Partition partition;
         final long writes;
 
-        Picture(StateLog.Shard<V> shard, Partition partition, long end) {
+        Picture(StateLog.Shard<V> shard, Partition partition, long end, long atMillis) {
             Shelf shelf = shelf(shard);
             this.shard = shard;
             this.partition = partition;
             this.before = shelf.dirty;
             this.changes = index.new Changes(shard.index);
             this.writes = shelf.writes;
-            long now = services.clock().wallMillis();
             this.at =
                     new StateIndex.Checkpoint(
-                            partition.topic().id(), shard.epoch, end, now, shard.tallies.clone());
+                            partition.topic().id(),
+                            shard.epoch,
+                            end,
+                            atMillis,
+                            shard.tallies.clone());
             shelf.dirty = new HashMap<>();
             before.forEach(this::add);
         }
@@ -301,7 +308,28 @@ final class OffloadedStates<V> {
                 return;
             }
             shelf.writing = true;
-            picture = new Picture(shard, partition, shard.end);
+            picture = new Picture(shard, partition, shard.end, services.clock().wallMillis());
+        } finally {
+            shard.lock.unlock();
+        }
+        writeOnceDurable(picture);
+    }
+
+    /**
+     * Called after each replayed record, so that rebuilding the index needs little memory. These
+     * checkpoints are dated 1970: a replay that is interrupted starts from the beginning again.
+     */
+    void replayed(StateLog.Shard<V> shard, Partition partition) {
+        Picture picture;
+        shard.lock.lock();
+        try {
+            Shelf shelf = shelf(shard);
+            if (++shelf.replayed % REPLAYED_PER_WRITE != 0
+                    || partition.highWatermark() < shard.end) {
+                return;
+            }
+            shelf.writing = true;
+            picture = new Picture(shard, partition, shard.end, 0);
         } finally {
             shard.lock.unlock();
         }

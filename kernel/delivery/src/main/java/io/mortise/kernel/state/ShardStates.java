@@ -5,6 +5,7 @@ package io.mortise.kernel.state;
 
 import io.mortise.kernel.state.StateLog.Shard;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +22,47 @@ final class ShardStates<V> {
         this.sleeping = sleeping;
     }
 
-    /** Changes the state under the shard's lock, which is held. */
-    void apply(Shard<V> shard, String key, @Nullable ByteBuf event, long number, int slot) {
-        V before = shard.states.get(key);
+    /** Returns the state of a key in order to change it. The caller holds the shard's lock. */
+    @Nullable V unpack(Shard<V> shard, String key) {
+        V state = shard.states.get(key);
+        ByteBuf whole = state == null ? shard.packed.remove(key) : null;
+        if (whole != null) {
+            state = codec.decode(key, whole);
+            ((FoldedState) state).folded(whole.readableBytes());
+            shard.states.put(key, state);
+        }
+        return state;
+    }
+
+    /** Packs a state that was written whole and is not in use, unless an index takes those. */
+    void packIfUnused(Shard<V> shard, String key) {
+        V state = shard.states.get(key);
+        if (sleeping == null
+                && state instanceof FoldedState folded
+                && !folded.changed()
+                && codec.resting(state)
+                && !codec.awake(state)) {
+            ByteBuf whole = Unpooled.buffer();
+            codec.encode(key, state, whole);
+            shard.packed.add(key, codec.deadlineMillis(state), whole);
+            shard.states.remove(key);
+        }
+    }
+
+    /**
+     * Changes a state. The caller holds the shard's lock.
+     *
+     * @param slot of a change; -1 for a whole state or a deletion
+     * @param offset of the event's record
+     */
+    void apply(
+            Shard<V> shard,
+            String key,
+            @Nullable ByteBuf event,
+            long number,
+            int slot,
+            long offset) {
+        V before = unpack(shard, key);
         if (sleeping != null) {
             sleeping.changing(shard, key, before);
         }
@@ -35,6 +74,9 @@ final class ShardStates<V> {
             return;
         }
         shard.states.put(key, state);
+        if (slot < 0) {
+            codec.located(state, offset);
+        }
         if (codec.fades(state)) {
             shard.fading.add(key);
         }
@@ -42,6 +84,7 @@ final class ShardStates<V> {
             if (slot < 0) {
                 shard.unfolded.remove(key);
                 folded.folded(event == null ? 0 : event.readableBytes());
+                packIfUnused(shard, key);
             } else {
                 folded.changed(number, slot, event == null ? 0 : event.readableBytes());
                 if (folded.foldDue() || codec.resting(state)) {
@@ -53,6 +96,7 @@ final class ShardStates<V> {
 
     /** Takes a state away, under the shard's lock, which is held. */
     void remove(Shard<V> shard, String key) {
+        unpack(shard, key);
         if (sleeping != null) {
             sleeping.changing(shard, key, shard.states.get(key));
         }
@@ -74,6 +118,7 @@ final class ShardStates<V> {
             for (String key : List.copyOf(shard.states.keySet())) {
                 remove(shard, key);
             }
+            shard.packed.clear();
             shard.unfolded.clear();
             shard.fading.clear();
             Arrays.fill(shard.tallies, 0);

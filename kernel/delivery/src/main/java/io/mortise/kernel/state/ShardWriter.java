@@ -25,7 +25,9 @@ import java.util.Set;
  */
 final class ShardWriter<V> {
     private static final int BATCH_EVENTS = 256;
-    private static final int BATCH_BYTES = 256 * 1024;
+
+    /** Small, because {@link StateRead} reads a whole batch for one record. */
+    private static final int BATCH_BYTES = 32 * 1024;
 
     private final StateLog<V> log;
     private final StateLog.Shard<V> shard;

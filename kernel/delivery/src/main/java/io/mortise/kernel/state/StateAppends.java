@@ -68,14 +68,15 @@ final class StateAppends<V> {
         AppendResult result = append(shard, records, executor, callback);
         if (result.refusal() == null) {
             for (Applied each : applied) {
-                states.apply(shard, each.key, each.event, each.number, each.slot);
+                long offset = result.baseOffset() + each.index;
+                states.apply(shard, each.key, each.event, each.number, each.slot, offset);
             }
         }
         return result;
     }
 
-    /** An event and what it is noted as. */
-    private record Applied(String key, @Nullable ByteBuf event, long number, int slot) {}
+    /** An event, and the number, slot and index in its batch that it was written with. */
+    private record Applied(String key, @Nullable ByteBuf event, long number, int slot, int index) {}
 
     private @Nullable Applied record(
             Shard<V> shard,
@@ -83,18 +84,24 @@ final class StateAppends<V> {
             ShardWriter.Event event,
             Map<String, Integer> before) {
         String key = event.key();
-        V state = shard.states.get(key);
+        V state = states.unpack(shard, key);
+        int index = records.count();
         FoldedState folded = state instanceof FoldedState known ? known : null;
         byte[] bytes = event.bytes();
         if (bytes == null) {
             records.delete(key, folded == null ? 0 : folded.slots);
-            return new Applied(key, null, 0, -1);
+            return new Applied(key, null, 0, -1, index);
         }
         ByteBuf given = Unpooled.wrappedBuffer(bytes);
         if (codec.whole(given)) {
-            ByteBuf whole = codec.instead(state, given);
-            records.whole(key, whole);
-            return new Applied(key, whole, 0, -1);
+            if (state != null && codec.outdated(state, given)) {
+                // A record without effect, so that the confirmation waits for the records before
+                // it.
+                records.deleteChanges(key, 1);
+                return null;
+            }
+            records.whole(key, given);
+            return new Applied(key, given, 0, -1, index);
         }
         int count = before.getOrDefault(key, 0);
         if (state == null && count == 0 && !codec.begins(given)) {
@@ -104,7 +111,7 @@ final class StateAppends<V> {
         long number = (folded == null ? 0 : folded.number) + count + 1;
         int slot = (folded == null ? 0 : folded.nextSlot()) + count;
         records.change(key, slot, number, given);
-        return new Applied(key, given, number, slot);
+        return new Applied(key, given, number, slot, index);
     }
 
     StateRecords records() {

@@ -7,6 +7,8 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
+
 /**
  * How the values of a {@link StateLog} change: the same code replays the log and follows what is
  * appended. A state that has changes, not only whole events, is a {@link FoldedState}.
@@ -28,17 +30,34 @@ public interface StateCodec<V> {
         return whole(event);
     }
 
-    /** The whole state that is noted when {@code event}, which is whole, comes upon a state. */
-    default ByteBuf instead(@Nullable V current, ByteBuf event) {
-        return event;
+    /**
+     * Returns true if a whole event must not replace the current state. Such an event is not
+     * written, and it is confirmed when the current state is durable.
+     */
+    default boolean outdated(V current, ByteBuf event) {
+        return false;
     }
+
+    /** Decodes a whole state that {@link #encode} wrote, without any side effect. */
+    default V decode(String key, ByteBuf whole) {
+        return Objects.requireNonNull(apply(key, null, whole));
+    }
+
+    /**
+     * Called after a whole event was applied, with the offset of its record. A state that does not
+     * keep the event in memory gets it back with {@link StateLog#read}.
+     */
+    default void located(V state, long offset) {}
 
     /** Whether nothing is expected to change for a while: it is written whole then. */
     default boolean resting(V state) {
         return false;
     }
 
-    /** Whether it is wanted in memory although nobody holds it. */
+    /**
+     * Returns true if the state must stay an object in memory although nobody holds it. Other
+     * resting states are packed, or moved to the index.
+     */
     default boolean awake(V state) {
         return true;
     }

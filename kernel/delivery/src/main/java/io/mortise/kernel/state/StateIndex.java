@@ -8,6 +8,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.storage.KeyValueBatch;
 import io.mortise.spi.storage.KeyValueSpace;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * States of a {@link StateLog} in ordered keys, as they were when the log had come to a checkpoint:
@@ -115,12 +117,14 @@ public final class StateIndex {
         return names;
     }
 
-    /** Shows the keys of all states. */
-    void each(int shard, Consumer<String> visitor) throws IOException {
+    /** Visits the key and the serialized state of each row. */
+    void each(int shard, BiConsumer<String, ByteBuf> visitor) throws IOException {
         try (var snapshot = space.snapshot();
                 var each = snapshot.scan(key(shard, STATE, NOTHING), key(shard, AWAKE, NOTHING))) {
             while (each.next()) {
-                visitor.accept(name(each.key(), 2));
+                visitor.accept(
+                        name(each.key(), 2),
+                        Unpooled.wrappedBuffer(each.value()).skipBytes(ROW_HEADER));
             }
         }
     }
@@ -130,12 +134,12 @@ public final class StateIndex {
         void deadline(String name, long atMillis);
     }
 
-    /** Shows the states that want to be looked at before a time. */
-    void due(int shard, long beforeMillis, DeadlineVisitor visitor) throws IOException {
+    /** Visits at most {@code max} states with a deadline before a time: the earliest ones. */
+    void due(int shard, long beforeMillis, int max, DeadlineVisitor visitor) throws IOException {
         byte[] to = key(shard, DEADLINE, bytes(beforeMillis));
         try (var snapshot = space.snapshot();
                 var each = snapshot.scan(key(shard, DEADLINE, NOTHING), to)) {
-            while (each.next()) {
+            for (int i = 0; i < max && each.next(); i++) {
                 byte[] key = each.key();
                 visitor.deadline(name(key, 2 + Long.BYTES), ByteBuffer.wrap(key).getLong(2));
             }

@@ -52,6 +52,9 @@ public final class StateLog<V> {
     /** How many sums a codec may keep over its states. */
     public static final int TALLIES = 3;
 
+    /** Bounds the work that is started at once when many deadlines fall together. */
+    private static final int MAX_DUE_PER_SHARD = 4096;
+
     private final String name;
     private final StateCodec<V> codec;
     private final DeliveryServices services;
@@ -70,8 +73,11 @@ public final class StateLog<V> {
         /** Guards the states. */
         public final ReentrantLock lock = new ReentrantLock();
 
-        /** Those that are in memory, by key. */
-        public final Map<String, V> states = new HashMap<>();
+        /** The states that are objects in memory, by key. */
+        final Map<String, V> states = new HashMap<>();
+
+        /** The unused states, if there is no index for them. */
+        final PackedStates packed = new PackedStates();
 
         /** Sums over its states, sleeping ones too. */
         final long[] tallies = new long[TALLIES];
@@ -265,7 +271,7 @@ public final class StateLog<V> {
             if (shard.epoch == -1 && leads(shard)) {
                 return beingRead(shard);
             }
-            ByteBuf event = next.apply(shard.states.get(key));
+            ByteBuf event = next.apply(find(shard, key));
             byte[] bytes = event == null ? null : ByteBufUtil.getBytes(event);
             var events = List.of(new ShardWriter.Event(key, bytes, null));
             Refusal refusal = append(shard, events, executor, callback).refusal();
@@ -299,15 +305,33 @@ public final class StateLog<V> {
     public void tidy() {
         long now = services.clock().wallMillis();
         for (Shard<V> shard : shards) {
-            shard.lock.lock();
-            try {
-                if (shard.epoch != -1) {
-                    tidying.fold(shard);
-                    tidying.deleteFaded(shard, now);
-                }
-            } finally {
-                shard.lock.unlock();
+            while (tidy(shard, now)) {
+                Thread.yield(); // the shard's lock is free for the event loops between two batches
             }
+        }
+    }
+
+    private boolean tidy(Shard<V> shard, long now) {
+        shard.lock.lock();
+        try {
+            if (shard.epoch == -1) {
+                return false;
+            }
+            tidying.fold(shard);
+            return tidying.deleteFaded(shard, now);
+        } finally {
+            shard.lock.unlock();
+        }
+    }
+
+    /** Reads the whole state that {@link StateCodec#located} reported at an offset. */
+    public void read(String key, long offset, StateRead.Callback callback) {
+        Shard<V> shard = shard(key);
+        Partition partition = partition(shard);
+        if (partition == null || !readable(shard)) {
+            callback.completed(null, beingRead(shard));
+        } else {
+            new StateRead(partition, services, key, offset, callback).start();
         }
     }
 
@@ -337,16 +361,24 @@ public final class StateLog<V> {
 
     /** Shows a state, or null, under its shard's lock. May block where states sleep. */
     public <T extends @Nullable Object> T with(String key, Function<@Nullable V, T> look) {
+        return sleeping == null ? withPinned(key, look) : sleeping.with(shard(key), key, look);
+    }
+
+    /** As {@link #with}, for a state that the caller has {@linkplain #pin pinned}. Never blocks. */
+    public <T extends @Nullable Object> T withPinned(String key, Function<@Nullable V, T> look) {
         Shard<V> shard = shard(key);
-        if (sleeping != null) {
-            return sleeping.with(shard, key, look);
-        }
         shard.lock.lock();
         try {
-            return look.apply(shard.states.get(key));
+            return look.apply(find(shard, key));
         } finally {
             shard.lock.unlock();
         }
+    }
+
+    private @Nullable V find(Shard<V> shard, String key) {
+        V state = shard.states.get(key);
+        ByteBuf packed = state == null ? shard.packed.get(key) : null;
+        return packed == null ? state : codec.decode(key, packed);
     }
 
     /** Has a state in memory until {@link #unpin} by the same holder. May block likewise. */
@@ -379,20 +411,74 @@ public final class StateLog<V> {
 
     /** Shows the keys of all states, sleeping ones too; some twice. May block. */
     public void eachKey(Consumer<String> visitor) {
-        for (Shard<V> shard : shards()) {
+        for (Shard<V> shard : shards) {
             List<String> awake = new ArrayList<>();
-            each(shard, (key, state) -> awake.add(key));
+            scan(shard, (key, _) -> awake.add(key), (key, _) -> visitor.accept(key));
             awake.forEach(visitor);
-            if (sleeping != null) {
-                sleeping.each(shard, visitor);
-            }
         }
     }
 
-    /** Shows sleeping states that want to be looked at before a time. May block. */
+    /**
+     * Visits all states, packed and indexed ones too; some twice. The visitor may be called under a
+     * shard's lock, so it must be quick. May block.
+     *
+     * @return false if states may have been missed because their shard was being read again
+     */
+    public boolean eachState(BiConsumer<String, V> visitor) {
+        boolean complete = true;
+        for (Shard<V> shard : shards) {
+            complete &=
+                    scan(
+                            shard,
+                            visitor,
+                            (key, whole) -> visitor.accept(key, codec.decode(key, whole)));
+        }
+        return complete;
+    }
+
+    private boolean scan(
+            Shard<V> shard, BiConsumer<String, V> objects, BiConsumer<String, ByteBuf> serialized) {
+        boolean complete;
+        List<byte[]> packed;
+        shard.lock.lock();
+        try {
+            complete = shard.epoch != -1;
+            shard.states.forEach(objects);
+            packed = shard.packed.entries();
+        } finally {
+            shard.lock.unlock();
+        }
+        packed.forEach(
+                entry -> serialized.accept(PackedStates.key(entry), PackedStates.state(entry)));
+        if (sleeping != null) {
+            sleeping.each(shard, serialized);
+        }
+        return complete && readable(shard);
+    }
+
+    /**
+     * Visits states with a deadline before a time. If there are many, the latest ones are left for
+     * a later call. May block.
+     */
     public void due(long beforeMillis, StateIndex.DeadlineVisitor visitor) {
         if (sleeping != null) {
-            sleeping.due(beforeMillis, visitor);
+            sleeping.due(beforeMillis, MAX_DUE_PER_SHARD, visitor);
+            return;
+        }
+        for (Shard<V> shard : shards) {
+            shard.lock.lock();
+            try {
+                shard.packed.due(beforeMillis, MAX_DUE_PER_SHARD, visitor);
+                shard.states.forEach(
+                        (key, state) -> {
+                            long deadline = codec.deadlineMillis(state);
+                            if (deadline < beforeMillis) {
+                                visitor.deadline(key, deadline);
+                            }
+                        });
+            } finally {
+                shard.lock.unlock();
+            }
         }
     }
 
@@ -423,7 +509,7 @@ public final class StateLog<V> {
         for (Shard<V> shard : shards) {
             shard.lock.lock();
             try {
-                count += shard.states.size();
+                count += shard.states.size() + shard.packed.size();
             } finally {
                 shard.lock.unlock();
             }
@@ -431,7 +517,7 @@ public final class StateLog<V> {
         return count;
     }
 
-    /** Shows those of a shard's states that are in memory, under its lock. */
+    /** Visits the states of a shard that are neither packed nor in the index, under its lock. */
     public void each(Shard<V> shard, BiConsumer<String, V> visitor) {
         shard.lock.lock();
         try {

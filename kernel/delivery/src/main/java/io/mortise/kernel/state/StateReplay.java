@@ -16,7 +16,9 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -92,8 +94,11 @@ final class StateReplay<V> {
                         services.scheduler(),
                         shard.end,
                         (key, value, header, offset) -> {
-                            replay(shard, losses, key, value);
+                            replay(shard, losses, key, value, offset);
                             shard.end = offset + 1;
+                            if (sleeping != null) {
+                                sleeping.replayed(shard, partition);
+                            }
                         },
                         (from, to) -> lost(shard, losses, from, to),
                         failure -> loaded(shard, epoch, losses, done, failure))
@@ -103,7 +108,9 @@ final class StateReplay<V> {
     private void lost(Shard<V> shard, ReplayLosses losses, long from, long to) {
         shard.lock.lock();
         try {
-            losses.range(from, to, shard.states.keySet());
+            List<String> known = new ArrayList<>(shard.states.keySet());
+            shard.packed.entries().forEach(entry -> known.add(PackedStates.key(entry)));
+            losses.range(from, to, known);
         } finally {
             shard.lock.unlock();
         }
@@ -158,7 +165,11 @@ final class StateReplay<V> {
     }
 
     private void replay(
-            Shard<V> shard, ReplayLosses losses, @Nullable String key, @Nullable ByteBuf value) {
+            Shard<V> shard,
+            ReplayLosses losses,
+            @Nullable String key,
+            @Nullable ByteBuf value,
+            long offset) {
         if (key == null) {
             return;
         }
@@ -173,36 +184,42 @@ final class StateReplay<V> {
         }
         shard.lock.lock();
         try {
-            replay(shard, losses, name, StateRecords.slot(key), value);
+            replay(shard, losses, name, StateRecords.slot(key), value, offset);
         } finally {
             shard.lock.unlock();
         }
     }
 
     private void replay(
-            Shard<V> shard, ReplayLosses losses, String key, int slot, @Nullable ByteBuf value) {
+            Shard<V> shard,
+            ReplayLosses losses,
+            String key,
+            int slot,
+            @Nullable ByteBuf value,
+            long offset) {
         if (slot < 0) {
-            states.apply(shard, key, value == null ? null : StateRecords.whole(value), 0, slot);
+            states.apply(
+                    shard, key, value == null ? null : StateRecords.whole(value), 0, slot, offset);
             losses.sound(key);
         } else if (value != null) {
-            replayChange(shard, losses, key, slot, value);
+            replayChange(shard, losses, key, slot, value, offset);
         }
     }
 
     /** A change is only believed behind the one before it. */
     private void replayChange(
-            Shard<V> shard, ReplayLosses losses, String key, int slot, ByteBuf value) {
+            Shard<V> shard, ReplayLosses losses, String key, int slot, ByteBuf value, long offset) {
         long number = StateRecords.number(value);
         ByteBuf change = StateRecords.change(value);
         if (number == 1 && codec.begins(change)) {
             states.remove(shard, key);
-        } else if (numberOf(shard.states.get(key)) + 1 != number
+        } else if (numberOf(states.unpack(shard, key)) + 1 != number
                 || !shard.states.containsKey(key)) {
             states.remove(shard, key);
             losses.missing(key);
             return;
         }
-        states.apply(shard, key, change, number, slot);
+        states.apply(shard, key, change, number, slot, offset);
         losses.sound(key);
     }
 

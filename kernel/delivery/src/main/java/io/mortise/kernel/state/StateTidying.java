@@ -51,6 +51,7 @@ final class StateTidying<V> {
             for (Whole each : written) {
                 shard.unfolded.remove(each.key);
                 each.done();
+                states.packIfUnused(shard, each.key);
             }
         }
     }
@@ -88,8 +89,8 @@ final class StateTidying<V> {
         return new Whole(key, folded, whole.readableBytes(), slots);
     }
 
-    /** Deletes some of what is obsolete. */
-    void deleteFaded(Shard<V> shard, long now) {
+    /** Deletes a batch of obsolete states, and returns true if there may be more. */
+    boolean deleteFaded(Shard<V> shard, long now) {
         StateRecords records = appends.records();
         List<String> gone = new ArrayList<>();
         while (!shard.fading.isEmpty() && gone.size() < MOST_FADED) {
@@ -104,10 +105,11 @@ final class StateTidying<V> {
             }
             shard.fading.remove();
         }
-        if (appends.append(shard, records, Runnable::run, null).refusal() == null) {
-            gone.forEach(key -> states.remove(shard, key));
-        } else {
+        if (appends.append(shard, records, Runnable::run, null).refusal() != null) {
             shard.fading.addAll(gone);
+            return false;
         }
+        gone.forEach(key -> states.remove(shard, key));
+        return gone.size() == MOST_FADED;
     }
 }

@@ -147,6 +147,17 @@ final class InFlight {
         return groups == null ? null : groups[slot];
     }
 
+    /** Returns the groups that have a message in flight. */
+    Set<QueueConsumer> groups() {
+        Set<QueueConsumer> found = new HashSet<>();
+        for (int i = 0; groups != null && i < groups.length; i++) {
+            if (groups[i] != null) {
+                found.add(groups[i]);
+            }
+        }
+        return found;
+    }
+
     /** The group's tag of a message. */
     long tag(int slot) {
         return offsets[slot];

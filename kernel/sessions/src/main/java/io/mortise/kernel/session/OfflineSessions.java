@@ -38,7 +38,7 @@ final class OfflineSessions {
     private static final Logger LOG = LoggerFactory.getLogger(OfflineSessions.class);
 
     /** Deadlines as near as this are in memory. */
-    private static final long SOON_MILLIS = 60_000;
+    private static final long SOON_MILLIS = 15_000;
 
     private static final long AGAIN_MILLIS = 1_000;
 
@@ -138,19 +138,16 @@ final class OfflineSessions {
         }
     }
 
-    /** What is far away is found in the index when its time comes. */
+    /** A later deadline is found by {@link #lookAhead}. */
     private void remember(String key, @Nullable Due due) {
-        if (due == null || due.next() == Long.MAX_VALUE) {
-            return;
-        }
-        if (!log.sleeps() || due.next() - services.clock().wallMillis() < SOON_MILLIS) {
+        if (due != null && due.next() < services.clock().wallMillis() + SOON_MILLIS) {
             deadlines.add(due.next(), key);
         }
     }
 
-    /** Looks for sleeping sessions whose time comes soon. May block. */
+    /** Looks for disconnected sessions whose time comes soon. May block. */
     void lookAhead() {
-        long soon = services.clock().wallMillis() + SOON_MILLIS / 2;
+        long soon = services.clock().wallMillis() + SOON_MILLIS;
         log.due(soon, (key, atMillis) -> deadlines.add(atMillis, key));
     }
 

@@ -23,6 +23,7 @@ import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.MessageReader;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Receiver;
 import io.mortise.spi.broker.Session;
 import io.mortise.spi.broker.Sessions.SessionRequest;
@@ -103,17 +104,19 @@ final class OnlineSession
         this.redelivery = new Redelivery(this, inFlight);
         this.retained = new RetainedDelivery(this, journal, inFlight);
         this.shared = new SharedSubscriptions(this, host.groups(), inFlight);
+        this.saver = new PositionSaver(this, places, resumed, journal, host.tables());
         this.subscribing =
                 new Subscribing(
                         this,
                         subscriptions,
                         shared,
                         places,
+                        saver,
                         retained,
                         journal,
                         host.unsettled(),
                         resumed.subscriptions());
-        this.saver = new PositionSaver(this, journal, context.delivery.services().clock());
+
         this.counted = host.gauges().connected();
     }
 
@@ -192,6 +195,10 @@ final class OnlineSession
         all.addAll(shared.all());
         all.sort(Comparator.comparing(it -> it.filter().text()));
         return all;
+    }
+
+    boolean started() {
+        return started;
     }
 
     boolean closed() {
@@ -280,9 +287,9 @@ final class OnlineSession
         }
     }
 
-    /** Where it reads on in every partition that its subscriptions may hold for. */
-    Map<PartitionKey, LogPosition> positions() {
-        return places.positions();
+    /** Returns the positions in all partitions in which the session is behind. */
+    Map<PartitionKey, LogPosition> positionsBehind() {
+        return places.positionsBehind();
     }
 
     @Override
@@ -314,6 +321,7 @@ final class OnlineSession
         if (closed) {
             return;
         }
+        saver.matched(feed);
         if (!places.allLive() && places.behind(feed)) {
             goOn();
             return;
@@ -410,11 +418,13 @@ final class OnlineSession
 
     @Override
     public Outcome take(CatchUpReader reader, RecordView record, Target target) {
+        saver.matched(reader.feed());
         return outgoing.take(reader, record, target);
     }
 
     @Override
     public boolean reserve(CatchUpReader reader, RecordView record, Target target) {
+        saver.matched(reader.feed());
         return outgoing.reserve(reader, record, target);
     }
 
@@ -513,8 +523,8 @@ final class OnlineSession
         retained.end();
         if (started) {
             saver.saveAtEnd(inFlight);
-            subscriptions.clear();
             context.delivery.leave(this);
+            subscriptions.clear();
         } else {
             saver.notStarted();
         }

@@ -1,58 +1,106 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.runtime.Clock;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * Notes where a kept session reads on: now and then while messages are acknowledged, which costs at
- * most repeats after a crash, and exactly when its connection ends. Used on the session's loop.
+ * Saves where a persistent session continues: periodically while messages are acknowledged, which
+ * costs at most duplicates after a crash, and exactly when its connection ends. Used on the
+ * session's loop.
+ *
+ * <p>A session that reads many partitions saves the id of a {@link PositionTable} and the positions
+ * that differ from it. A position is also left out if it is ahead of a recent table but no message
+ * between the two matched: reading those records again delivers nothing.
  */
 final class PositionSaver {
+    /** Sessions that read more partitions use a table. */
+    static final int MAX_PARTITIONS_WITHOUT_TABLE = 32;
+
     private static final long EVERY_NANOS = 1_000_000_000L;
 
+    /** Limits how much of the logs a returning session has to read again. */
+    private static final long MAX_REWIND_MILLIS = 2 * PositionTables.RENEW_MILLIS;
+
     private final OnlineSession session;
+    private final ReadingPlaces places;
+    private final ResumedState resumed;
     private final Journal journal;
+    private final PositionTables tables;
     private final Clock clock;
-    private Map<PartitionKey, LogPosition> saved = Map.of();
     private long savedAtNanos;
 
-    PositionSaver(OnlineSession session, Journal journal, Clock clock) {
+    /**
+     * The partitions in which a message may have matched after the saved position. Null if that is
+     * not known, or not needed.
+     */
+    private @Nullable Set<Feed> matched;
+
+    PositionSaver(
+            OnlineSession session,
+            ReadingPlaces places,
+            ResumedState resumed,
+            Journal journal,
+            PositionTables tables) {
         this.session = session;
+        this.places = places;
+        this.resumed = resumed;
         this.journal = journal;
-        this.clock = clock;
+        this.tables = tables;
+        this.clock = session.context().delivery.services().clock();
         this.savedAtNanos = clock.nanoTime();
+        this.matched = places.saved().tableId() == PositionTable.NONE.id() ? null : new HashSet<>();
+    }
+
+    /** Called for each message that matches a subscription. */
+    void matched(Feed feed) {
+        if (matched != null) {
+            matched.add(feed);
+        }
+    }
+
+    /** Called when a subscription was added or changed, since it may match earlier records. */
+    void subscribed() {
+        matched = null;
     }
 
     void acknowledged() {
         if (journal.kept() && clock.nanoTime() - savedAtNanos > EVERY_NANOS) {
             savedAtNanos = clock.nanoTime();
-            save();
+            save(false);
         }
     }
 
-    private void save() {
-        Map<PartitionKey, LogPosition> now = session.positions();
+    /**
+     * @param lasting whether the positions may well stay as they are saved now
+     */
+    void save(boolean lasting) {
+        Map<PartitionKey, LogPosition> limits = new HashMap<>();
         InFlight inFlight = session.inFlight();
         inFlight.each(
                 (id, state, qos, partition, place) -> {
                     // What the session's log knows of is sent again from there.
                     boolean unnoted = !inFlight.known(inFlight.find(id));
                     if (partition != null && (unnoted || state == InFlight.RESERVED)) {
-                        now.computeIfPresent(partition, (p, at) -> at.min(place));
+                        limits.merge(partition, place, LogPosition::min);
                     }
                 });
-        Map<PartitionKey, LogPosition> moved = new HashMap<>(now);
-        moved.entrySet().removeAll(saved.entrySet());
-        saved = now;
-        if (!moved.isEmpty()) {
-            journal.note(SessionEvents.positions(moved));
+        SavedPositions positions = capture(limits, lasting);
+        if (!positions.equals(places.saved())) {
+            places.saved(positions);
+            journal.note(SessionEvents.saved(positions));
         }
     }
 
@@ -67,9 +115,102 @@ final class PositionSaver {
             journal.note(
                     SessionEvents.closed(
                             clock.wallMillis(),
-                            session.positions(),
+                            capture(Map.of(), true),
                             inFlight.lastIdentifier(),
                             inFlight));
+        }
+    }
+
+    private SavedPositions capture(Map<PartitionKey, LogPosition> limits, boolean lasting) {
+        List<Topic> topics = session.subscriptions().topics();
+        boolean wide = SessionSubscriptions.partitionCount(topics) > MAX_PARTITIONS_WITHOUT_TABLE;
+        PositionTable table = wide ? tables.newest(session.tenant()) : PositionTable.NONE;
+        Capture capture = new Capture(table, limits);
+        topics.forEach(capture::add);
+        matched = table.id() == PositionTable.NONE.id() ? null : capture.savedEarly;
+        if (wide && capture.tableIsBehind) {
+            tables.outdated(session.tenant(), table, capture.aheadOfTable, lasting);
+        }
+        return new SavedPositions(table.id(), capture.explicit);
+    }
+
+    /** Compares the session's current positions with a table. */
+    private final class Capture {
+        final Map<PartitionKey, LogPosition> explicit = new HashMap<>();
+
+        /** Partitions whose saved position is before the current one. */
+        final Set<Feed> savedEarly = new HashSet<>();
+
+        int aheadOfTable;
+        boolean tableIsBehind;
+
+        private final PositionTable table;
+        private final Map<PartitionKey, LogPosition> limits;
+        private final boolean recent;
+
+        /**
+         * @param limits the latest position that may be saved, for some partitions
+         */
+        Capture(PositionTable table, Map<PartitionKey, LogPosition> limits) {
+            this.table = table;
+            this.limits = limits;
+            this.recent = clock.wallMillis() - table.id() < MAX_REWIND_MILLIS;
+        }
+
+        void add(Topic topic) {
+            PositionTable.Offsets shared = table.offsets(topic.id());
+            @Nullable Feed[] feeds = session.context().delivery.feeds().of(topic);
+            for (int i = 0, count = topic.partitionCount(); i < count; i++) {
+                Feed feed = i < feeds.length ? feeds[i] : null;
+                if (feed == null) {
+                    keep(new PartitionKey(topic.id(), i), shared.of(i));
+                } else {
+                    add(feed, shared.of(i));
+                }
+            }
+        }
+
+        /** The session has not read this partition since it connected. */
+        private void keep(PartitionKey partition, long shared) {
+            LogPosition saved = places.saved().explicit().get(partition);
+            if (saved != null || shared != PositionTable.UNKNOWN) {
+                explicit.put(partition, saved == null ? LogPosition.at(0) : saved);
+            }
+        }
+
+        private void add(Feed feed, long shared) {
+            LogPosition current = places.position(feed);
+            LogPosition limit = limits.get(feed.key());
+            LogPosition position = current.min(LogPosition.at(feed.partition().highWatermark()));
+            position = limit == null ? position : position.min(limit);
+            if (!position.equals(current)) {
+                savedEarly.add(feed);
+            }
+            boolean ahead = position.offset() > shared;
+            tableIsBehind |= ahead;
+            // The stored session keeps records that were finished early with an explicit position.
+            boolean mayBeShared =
+                    limit == null
+                            && !position.inTransaction()
+                            && resumed.finished(feed.key()).isEmpty();
+            if (!mayBeShared || !(ahead ? mayRewind(feed, shared) : position.offset() == shared)) {
+                explicit.put(feed.key(), position);
+                aheadOfTable += ahead ? 1 : 0;
+            }
+        }
+
+        /**
+         * A position that is not explicit is in an older table, and so not after {@code shared}.
+         */
+        private boolean mayRewind(Feed feed, long shared) {
+            if (!recent
+                    || shared == PositionTable.UNKNOWN
+                    || matched == null
+                    || matched.contains(feed)) {
+                return false;
+            }
+            LogPosition saved = places.saved().explicit().get(feed.key());
+            return saved == null || saved.compareTo(LogPosition.at(shared)) <= 0;
         }
     }
 }

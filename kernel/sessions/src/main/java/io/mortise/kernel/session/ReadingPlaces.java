@@ -9,21 +9,23 @@ import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.Reservation;
+import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Where one connected session reads: a {@link CatchUpReader} for each partition in which it is
  * behind, the feed's own place in all others. Used on its loop.
  */
 final class ReadingPlaces {
+    /** Bounds the memory of a session that is behind in many partitions. */
+    private static final int MAX_CONCURRENT_READS = 16;
+
     private final OnlineSession session;
     private final SessionSubscriptions subscriptions;
     private final ResumedState resumed;
@@ -31,10 +33,13 @@ final class ReadingPlaces {
     private final InFlight inFlight;
     private final List<CatchUpReader> readers = new ArrayList<>(0);
 
-    /** Partitions that had no leader when this connection subscribed. */
-    private final Set<PartitionKey> unsettled = new HashSet<>(0);
-
+    private final Map<Feed, CatchUpReader> readersByFeed = new HashMap<>();
     private int nextReader;
+
+    /**
+     * What the session's log says. Positions in partitions without a feed are all explicit here.
+     */
+    private SavedPositions saved;
 
     ReadingPlaces(
             OnlineSession session,
@@ -47,6 +52,7 @@ final class ReadingPlaces {
         this.resumed = resumed;
         this.journal = journal;
         this.inFlight = inFlight;
+        this.saved = resumed.positions();
     }
 
     /** Whether it keeps up with every feed. */
@@ -56,24 +62,50 @@ final class ReadingPlaces {
 
     /** Whether it is behind in that partition. */
     boolean behind(Feed feed) {
-        return reader(feed) != null;
+        return readersByFeed.containsKey(feed);
     }
 
-    private @Nullable CatchUpReader reader(Feed feed) {
-        for (int i = 0; i < readers.size(); i++) {
-            if (readers.get(i).feed().equals(feed)) {
-                return readers.get(i);
-            }
-        }
-        return null;
+    private void add(CatchUpReader reader) {
+        readers.add(reader);
+        readersByFeed.put(reader.feed(), reader);
+    }
+
+    SavedPositions saved() {
+        return saved;
+    }
+
+    void saved(SavedPositions positions) {
+        saved = positions;
     }
 
     // Taking up.
 
     /** Goes on in every partition where the session was. */
     void takeUp() {
-        for (Feed feed : subscriptions.feeds()) {
-            readFrom(feed, place(feed));
+        PositionTable table = resumed.takeTable();
+        for (Topic topic : subscriptions.topics()) {
+            @Nullable Feed[] feeds = session.context().delivery.feeds().of(topic);
+            for (int i = 0, count = topic.partitionCount(); i < count; i++) {
+                Feed feed = i < feeds.length ? feeds[i] : null;
+                PartitionKey partition =
+                        feed == null ? new PartitionKey(topic.id(), i) : feed.key();
+                LogPosition position = saved.in(partition, table);
+                if (feed != null) {
+                    resume(feed, place(feed, position));
+                } else if (position != null) {
+                    saved.explicit().put(partition, position);
+                }
+            }
+        }
+    }
+
+    private void resume(Feed feed, LogPosition place) {
+        boolean live =
+                place.offset() == feed.partition().logEndOffset()
+                        && place.equals(feed.position())
+                        && !needsReader(feed, place);
+        if (!live) {
+            readFrom(feed, place);
         }
     }
 
@@ -83,28 +115,33 @@ final class ReadingPlaces {
      * @return whether the session is behind in it
      */
     boolean takeUp(Feed feed) {
-        LogPosition place = place(feed);
-        if (unsettled.remove(feed.key())) {
+        LogPosition known = saved.explicit().get(feed.key());
+        LogPosition place = place(feed, known);
+        if (known != null && known.offset() == StoredSession.UNSETTLED) {
+            saved.explicit().put(feed.key(), place);
             journal.note(SessionEvents.positions(Map.of(feed.key(), place)));
         }
-        boolean behind =
-                place.offset() < feed.committed()
-                        || place.inTransaction()
-                        || !resumed.finished(feed.key()).isEmpty();
+        boolean behind = needsReader(feed, place);
         if (behind) {
             readFrom(feed, place);
         }
         return behind;
     }
 
+    private boolean needsReader(Feed feed, LogPosition place) {
+        return place.offset() < feed.committed()
+                || place.inTransaction()
+                || !resumed.finished(feed.key()).isEmpty();
+    }
+
     /** A topic that it knows nothing of was made after it subscribed. */
-    private LogPosition place(Feed feed) {
-        LogPosition known = resumed.position(feed.key());
-        boolean unknown = known != null && known.offset() == StoredSession.UNSETTLED;
-        if (unknown || unsettled.contains(feed.key())) {
-            return LogPosition.at(Feeds.leadershipStart(feed.partition()));
+    private static LogPosition place(Feed feed, @Nullable LogPosition known) {
+        if (known == null) {
+            return LogPosition.at(feed.partition().logStartOffset());
         }
-        return known == null ? LogPosition.at(feed.partition().logStartOffset()) : known;
+        return known.offset() == StoredSession.UNSETTLED
+                ? LogPosition.at(Feeds.leadershipStart(feed.partition()))
+                : known;
     }
 
     /** Takes up a resumed session's place in a partition. */
@@ -112,7 +149,7 @@ final class ReadingPlaces {
         CatchUpReader reader =
                 new CatchUpReader(session, feed, from, feed.partition().logEndOffset());
         reader.passOver(resumed.finished(feed.key()));
-        readers.add(reader);
+        add(reader);
     }
 
     /**
@@ -124,21 +161,22 @@ final class ReadingPlaces {
     long beginHere(Feed feed) {
         long start = Feeds.subscriptionStart(feed.partition());
         if (feed.committed() < start) {
-            readers.add(new CatchUpReader(session, feed, LogPosition.at(start), start));
+            add(new CatchUpReader(session, feed, LogPosition.at(start), start));
         }
         return Math.min(start, feed.partition().highWatermark());
     }
 
-    /** It begins where that partition is led again. */
-    void beginWhenLed(PartitionKey partition) {
-        unsettled.add(partition);
+    /** Called with the offsets that a new subscription is saved with. */
+    void began(Map<PartitionKey, Long> offsets) {
+        offsets.forEach(
+                (partition, offset) -> saved.explicit().put(partition, LogPosition.at(offset)));
     }
 
     // Reading behind.
 
     /** The feed goes on without the session: see {@link CatchUpReader}. */
     void fallBehind(Feed feed, LogPosition next, long qos0Next) {
-        readers.add(CatchUpReader.leaving(session, feed, next, qos0Next));
+        add(CatchUpReader.leaving(session, feed, next, qos0Next));
     }
 
     /**
@@ -148,9 +186,19 @@ final class ReadingPlaces {
      */
     boolean step() {
         boolean more = false;
-        for (int i = 0; i < readers.size() && !session.blocked(); i++) {
+        int reads = 0;
+        for (int i = 0; i < readers.size(); i++) {
+            reads += readers.get(i).reading() ? 1 : 0;
+        }
+        for (int i = 0;
+                i < readers.size() && reads < MAX_CONCURRENT_READS && !session.blocked();
+                i++) {
             nextReader = nextReader >= readers.size() ? 0 : nextReader;
-            more |= readers.get(nextReader++).step();
+            CatchUpReader reader = readers.get(nextReader++);
+            if (!reader.reading()) {
+                more |= reader.step();
+                reads += reader.reading() ? 1 : 0;
+            }
         }
         readers.removeIf(this::over);
         return more;
@@ -180,6 +228,7 @@ final class ReadingPlaces {
 
     /** What it had reserved is never delivered. */
     private void drop(CatchUpReader reader) {
+        readersByFeed.remove(reader.feed());
         reader.end();
         for (Reservation reservation : reader.reserved()) {
             journal.note(SessionEvents.completed(reservation.identifier()));
@@ -192,16 +241,19 @@ final class ReadingPlaces {
     void end() {
         readers.forEach(CatchUpReader::end);
         readers.clear();
+        readersByFeed.clear();
     }
 
-    /** Where the session reads on in every partition that its subscriptions may hold for. */
-    Map<PartitionKey, LogPosition> positions() {
+    /** Returns the position before the next message that the session is to get from a partition. */
+    LogPosition position(Feed feed) {
+        CatchUpReader reader = readersByFeed.get(feed);
+        return reader == null ? feed.position() : reader.position();
+    }
+
+    /** Returns the positions in all partitions in which the session is behind. */
+    Map<PartitionKey, LogPosition> positionsBehind() {
         Map<PartitionKey, LogPosition> positions = new HashMap<>();
-        for (Feed feed : subscriptions.feeds()) {
-            CatchUpReader reader = reader(feed);
-            LogPosition next = reader == null ? feed.position() : reader.position();
-            positions.put(feed.key(), next.min(LogPosition.at(feed.partition().highWatermark())));
-        }
+        readers.forEach(reader -> positions.put(reader.feed().key(), reader.position()));
         return positions;
     }
 }

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.RecordLookup;
 import io.mortise.kernel.delivery.RecordView;
@@ -11,11 +12,12 @@ import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
-import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
+import java.util.List;
 
 /**
  * Sends again what an earlier connection had in flight, in the order it was first sent and before
@@ -92,15 +94,49 @@ final class Redelivery {
         RetainedMessage now = session.retainedMessages().at(session.tenant(), retained.address());
         boolean same =
                 now != null && now.isAt(retained.partition(), retained.epoch(), retained.offset());
-        ByteBuf copy = same ? now.single() : null;
-        if (copy == null) {
+        if (!same || now.cleared()) {
             find(entry, retained.partition(), retained.offset()); // its topic may still have it
-        } else {
-            RecordView view = new RecordView();
-            view.load(copy, session.context().delivery.nowMillis());
-            found(entry, view);
-            view.clear();
+            return;
         }
+        byte[] cached = now.bytes;
+        if (cached != null) {
+            found(entry, cached);
+            return;
+        }
+        waiting = true;
+        session.retainedMessages()
+                .load(
+                        List.of(now),
+                        session.context().turn,
+                        bytes -> loaded(entry, retained, bytes));
+    }
+
+    private void loaded(Entry entry, RetainedPlace retained, List<byte @Nullable []> bytes) {
+        if (bytes.isEmpty()) {
+            session.context().delivery.later(this::goOn);
+            return;
+        }
+        goOn();
+        if (session.closed() || inFlight.find(entry.id()) < 0) {
+            return;
+        }
+        byte[] copy = bytes.getFirst();
+        DeliveryLoop delivery = session.context().delivery;
+        delivery.beginRun();
+        delivery.touched(session);
+        if (copy == null) {
+            find(entry, retained.partition(), retained.offset());
+        } else {
+            found(entry, copy);
+        }
+        delivery.endRun();
+    }
+
+    private void found(Entry entry, byte[] copy) {
+        RecordView view = new RecordView();
+        view.load(Unpooled.wrappedBuffer(copy), session.context().delivery.nowMillis());
+        found(entry, view);
+        view.clear();
     }
 
     /** Finds it in a log, unless that is deleted. */

@@ -25,7 +25,7 @@ final class ResumedState {
     private final boolean present;
     private final long incarnation;
     private final List<Subscription> subscriptions;
-    private final Map<PartitionKey, LogPosition> positions = new HashMap<>();
+    private final SavedPositions positions;
     private final Map<PartitionKey, Set<Long>> finished = new HashMap<>();
     private final Map<Integer, Outbound> outbound = new LinkedHashMap<>();
     private final Map<Integer, Place> inbound;
@@ -33,6 +33,7 @@ final class ResumedState {
     private final long lastSequence;
     private final long cutOffAtMillis;
     private long expirySeconds;
+    private PositionTable table = PositionTable.NONE;
 
     private ResumedState(
             boolean present, long incarnation, StoredSession stored, long expirySeconds) {
@@ -44,6 +45,7 @@ final class ResumedState {
         this.lastSequence = stored.lastSequence();
         this.cutOffAtMillis = stored.cutOffAtMillis;
         this.expirySeconds = expirySeconds;
+        this.positions = stored.savedPositions();
         stored.positions.forEach(this::copy);
         inOrderOfSending(stored).forEach(id -> copy(id, stored.outbound.get(id)));
     }
@@ -59,9 +61,9 @@ final class ResumedState {
     }
 
     private void copy(PartitionKey partition, Position position) {
-        positions.put(partition, new LogPosition(position.offset, position.within));
-        Set<Long> offsets = finished.computeIfAbsent(partition, p -> new HashSet<>());
-        position.finished.forEach(place -> offsets.add(place.recordOffset()));
+        for (LogPosition place : position.finished()) {
+            finished.computeIfAbsent(partition, p -> new HashSet<>()).add(place.recordOffset());
+        }
     }
 
     private void copy(int id, @Nullable Outbound sent) {
@@ -95,9 +97,20 @@ final class ResumedState {
         return subscriptions;
     }
 
-    /** Where to read on, or null. */
-    @Nullable LogPosition position(PartitionKey partition) {
-        return positions.get(partition);
+    SavedPositions positions() {
+        return positions;
+    }
+
+    /** Supplies the table that the positions refer to. */
+    void table(PositionTable loaded) {
+        table = loaded;
+    }
+
+    /** Returns the table and lets go of it, so that connected sessions keep no tables in memory. */
+    PositionTable takeTable() {
+        PositionTable taken = table;
+        table = PositionTable.NONE;
+        return taken;
     }
 
     /** Offsets of records that come after the position, and are done with or in flight. */

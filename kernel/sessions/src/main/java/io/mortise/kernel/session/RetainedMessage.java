@@ -1,33 +1,123 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.spi.TopicId;
+import io.mortise.kernel.state.StateLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.UUID;
+import java.util.Arrays;
+import java.util.function.Function;
 
 /**
- * What one address retains.
- *
- * @param partition where the message went, at {@code offset}
- * @param epoch that the offset was given under: a log that failed gives some again
- * @param single as {@link io.mortise.kernel.delivery.SingleMessage} encodes: on the heap, shared,
- *     not changed again. Null where it was cleared, which is remembered for a while because an
- *     older message may still be on its way here
+ * What one address retains: a message, or for a while the fact that it was cleared, because an
+ * older message may still be on its way. The message's bytes are in memory until their copy is
+ * durable, and afterwards only while they are cached. Any thread.
  */
-record RetainedMessage(
-        PartitionKey partition, int epoch, long offset, long atMillis, @Nullable ByteBuf single) {
+final class RetainedMessage {
+    /** The size of a stored copy without the message. */
+    private static final int HEADER_BYTES = 41;
+
+    private static final int CLEARED = -1;
+
+    // Where the message is in its own topic. A log that failed reuses offsets in a later epoch.
+    private final PartitionKey partition;
+    private final int epoch;
+    private final long offset;
+
+    private final long atMillis;
+    private final int sizeBytes;
+
+    /** The tenant and address. Replaced by an equal string that is already in memory. */
+    String key;
+
+    /** Orders the messages that were published since the start; 0 for others. */
+    long sequence;
+
+    /** The offset of the copy in the log of retained messages; -1 while there is none. */
+    volatile long storedAt = -1;
+
+    /** As {@link SingleMessage} encodes it; null if it has to be loaded. */
+    volatile byte @Nullable [] bytes;
+
+    private RetainedMessage(
+            String key,
+            PartitionKey partition,
+            int epoch,
+            long offset,
+            long atMillis,
+            int sizeBytes) {
+        this.key = key;
+        this.partition = partition;
+        this.epoch = epoch;
+        this.offset = offset;
+        this.atMillis = atMillis;
+        this.sizeBytes = sizeBytes;
+    }
+
+    /**
+     * @param single as {@link SingleMessage} encodes it; null if the address is cleared
+     */
+    static RetainedMessage of(
+            String key,
+            PartitionKey partition,
+            int epoch,
+            long offset,
+            long atMillis,
+            @Nullable ByteBuf single) {
+        int size = single == null ? CLEARED : single.readableBytes();
+        var message = new RetainedMessage(key, partition, epoch, offset, atMillis, size);
+        message.bytes = single == null ? null : ByteBufUtil.getBytes(single);
+        return message;
+    }
+
+    PartitionKey partition() {
+        return partition;
+    }
+
+    int epoch() {
+        return epoch;
+    }
+
+    long offset() {
+        return offset;
+    }
+
+    long atMillis() {
+        return atMillis;
+    }
+
+    int sizeBytes() {
+        return sizeBytes;
+    }
+
+    String address() {
+        return StateLog.id(key);
+    }
+
+    boolean cleared() {
+        return sizeBytes == CLEARED;
+    }
+
+    /** Returns the entry that clears this message and no later one. */
+    RetainedMessage clearing(long nowMillis) {
+        return of(key, partition, epoch, offset, nowMillis, null);
+    }
 
     boolean olderThan(RetainedMessage other) {
-        boolean before = epoch < other.epoch || epoch == other.epoch && offset < other.offset;
-        return partition.equals(other.partition) && before;
+        if (isAt(other.partition, other.epoch, other.offset)) {
+            return !cleared() && other.cleared();
+        }
+        boolean before = epoch < other.epoch || (epoch == other.epoch && offset < other.offset);
+        return before && partition.equals(other.partition);
+    }
+
+    boolean sameAs(RetainedMessage other) {
+        return isAt(other.partition, other.epoch, other.offset) && cleared() == other.cleared();
     }
 
     /** Whether it is the message of that place. */
@@ -35,30 +125,40 @@ record RetainedMessage(
         return offset == at && epoch == under && partition.equals(in);
     }
 
-    void write(ByteBuf out) {
-        UUID uuid = partition.topic().uuid();
-        out.writeLong(uuid.getMostSignificantBits()).writeLong(uuid.getLeastSignificantBits());
-        out.writeInt(partition.index()).writeInt(epoch);
-        out.writeLong(offset).writeLong(atMillis);
-        out.writeBoolean(single != null);
-        if (single != null) {
-            out.writeBytes(single, single.readerIndex(), single.readableBytes());
-        }
+    /**
+     * Returns the copy to store.
+     *
+     * @param single the message's bytes; null if the address is cleared
+     */
+    ByteBuf encode(byte @Nullable [] single) {
+        ByteBuf header = SessionFields.writePartition(Unpooled.buffer(HEADER_BYTES), partition);
+        header.writeInt(epoch).writeLong(offset).writeLong(atMillis).writeBoolean(single != null);
+        return single == null
+                ? header
+                : Unpooled.wrappedBuffer(header, Unpooled.wrappedBuffer(single));
     }
 
-    static RetainedMessage read(ByteBuf event) {
-        ByteBuf in = event.duplicate();
-        UUID uuid = new UUID(in.readLong(), in.readLong());
-        PartitionKey partition = new PartitionKey(new TopicId(uuid), in.readInt());
-        int epoch = in.readInt();
-        long offset = in.readLong();
-        long atMillis = in.readLong();
-        boolean there = in.readBoolean();
+    /**
+     * Reads a stored copy, without the message's bytes.
+     *
+     * @param shared returns an equal key that is already in memory, if there is one
+     */
+    static RetainedMessage read(
+            String key, ByteBuf copy, Function<PartitionKey, PartitionKey> shared) {
+        ByteBuf in = copy.duplicate();
         return new RetainedMessage(
-                partition,
-                epoch,
-                offset,
-                atMillis,
-                there ? Unpooled.wrappedBuffer(ByteBufUtil.getBytes(in)) : null);
+                key,
+                shared.apply(SessionFields.readPartition(in)),
+                in.readInt(),
+                in.readLong(),
+                in.readLong(),
+                in.readBoolean() ? in.readableBytes() : CLEARED);
+    }
+
+    /** Returns the message's bytes from a stored copy, or null if that is of another message. */
+    byte @Nullable [] bytesOf(byte[] copy) {
+        return sameAs(read(key, Unpooled.wrappedBuffer(copy), Function.identity()))
+                ? Arrays.copyOfRange(copy, HEADER_BYTES, copy.length)
+                : null;
     }
 }

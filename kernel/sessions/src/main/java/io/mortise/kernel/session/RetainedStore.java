@@ -11,19 +11,18 @@ import io.mortise.kernel.delivery.SingleMessage;
 import io.mortise.kernel.state.StateCodec;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateLog;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Topic;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,21 +31,27 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * The retained messages: copies in an internal log of their own, and in memory a trie per tenant.
- * Of two messages of one address the one further down its topic's log wins, whichever loop is
- * quicker. The trie never lags behind the topics' logs: who looks finds all that was appended
- * before. Any thread.
+ * The retained messages: copies in an internal log of their own, and an index of them in memory. Of
+ * two messages of one address the one further down its topic's log wins, whichever loop is quicker.
+ * The index never lags behind the topics' logs: a search finds all that was appended before. Any
+ * thread.
  */
 final class RetainedStore implements RetainedSink, RetainedMessages {
     private static final long TOMBSTONE_MILLIS = 60_000;
 
     private final StateLog<RetainedMessage> log;
-    private final Map<String, RetainedTrie> tries = new HashMap<>();
+    private final RetainedCache cache;
+    private final RetainedIndex index = new RetainedIndex();
 
-    /** How many are of each partition. */
-    private final Map<PartitionKey, Integer> places = new ConcurrentHashMap<>();
+    /** The partitions that messages are from. The messages of a partition share its key. */
+    private final Map<PartitionKey, Source> sources = new ConcurrentHashMap<>();
 
-    /** Guards the tries. */
+    private record Source(PartitionKey key, int messages) {}
+
+    /** The last {@link RetainedMessage#sequence}. */
+    private long sequence;
+
+    /** Guards the index and the sequence. */
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
     /** Shared by those who append retained messages: see {@link #placing()}. */
@@ -54,6 +59,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
 
     RetainedStore(DeliveryServices services, StateCounters counters) {
         this.log = new StateLog<>("__mortise_retained", new Codec(), services, counters);
+        this.cache = new RetainedCache(log);
     }
 
     StateLog<?> log() {
@@ -66,6 +72,12 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
     }
 
     @Override
+    public @Nullable Refusal admit(TenantId tenant, Address address) {
+        Refusal refusal = log.services().memory().admit("a retained message at a new address");
+        return refusal == null || at(tenant, address.toString()) != null ? null : refusal;
+    }
+
+    @Override
     public Copy placed(
             Message message,
             Topic topic,
@@ -73,27 +85,56 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
             int epoch,
             long offset,
             long timestampMillis) {
-        boolean clear = !message.payload().isReadable();
         RetainedMessage retained =
-                new RetainedMessage(
-                        new PartitionKey(topic.id(), partition),
+                RetainedMessage.of(
+                        StateLog.key(topic.tenant(), message.address().toString()),
+                        shared(new PartitionKey(topic.id(), partition)),
                         epoch,
                         offset,
                         timestampMillis,
-                        clear ? null : SingleMessage.encode(message, timestampMillis));
-        String key = StateLog.key(topic.tenant(), message.address().toString());
-        index(key, retained);
-        return (turn, callback) -> append(turn, key, retained, callback);
+                        message.payload().isReadable()
+                                ? SingleMessage.encode(message, timestampMillis)
+                                : null);
+        byte[] bytes = retained.bytes;
+        RetainedMessage shown;
+        lock.writeLock().lock();
+        try {
+            retained.sequence = ++sequence;
+            shown = index.put(retained);
+        } finally {
+            lock.writeLock().unlock();
+        }
+        return (turn, callback) -> store(turn, shown, bytes, callback);
     }
 
-    private void append(
+    private PartitionKey shared(PartitionKey partition) {
+        Source source = sources.get(partition);
+        return source == null ? partition : source.key();
+    }
+
+    /** The bytes may leave memory once the copy is durable. */
+    private void store(
             LoopTurn turn,
-            String key,
             RetainedMessage retained,
+            byte @Nullable [] bytes,
             @Nullable PublishCallback callback) {
-        ByteBuf event = Unpooled.buffer();
-        retained.write(event);
-        log.writer(turn).append(key, event, callback);
+        log.writer(turn)
+                .append(
+                        retained.key,
+                        retained.encode(bytes),
+                        refusal -> {
+                            if (refusal == null && bytes != null && retained.storedAt >= 0) {
+                                cache.add(retained, bytes);
+                            }
+                            if (callback != null) {
+                                callback.completed(refusal);
+                            }
+                        });
+    }
+
+    /** Clears a message unless it was replaced. Subscribers are not told. */
+    void delete(LoopTurn turn, RetainedMessage message, PublishCallback callback) {
+        store(turn, message.clearing(log.services().clock().wallMillis()), null, callback);
     }
 
     /** How many addresses retain a message. */
@@ -103,7 +144,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
 
     /** The partitions that retained messages are from. */
     Set<PartitionKey> partitions() {
-        return Set.copyOf(places.keySet());
+        return Set.copyOf(sources.keySet());
     }
 
     /** Puts, of each partition, the offset of its oldest retained message. */
@@ -112,7 +153,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
             log.each(
                     shard,
                     (key, each) -> {
-                        if (each.single() != null) {
+                        if (!each.cleared()) {
                             offsets.merge(each.partition(), each.offset(), Math::min);
                         }
                     });
@@ -124,46 +165,58 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
         String key = StateLog.key(in.topic().tenant(), address);
         long now = log.services().clock().wallMillis();
         RetainedMessage cleared =
-                new RetainedMessage(PartitionKey.of(in), epoch, offset, now, null);
+                RetainedMessage.of(key, PartitionKey.of(in), epoch, offset, now, null);
         boolean older =
                 log.with(
                         key,
-                        found ->
-                                found != null
-                                        && found.single() != null
-                                        && found.olderThan(cleared));
+                        found -> found != null && !found.cleared() && found.olderThan(cleared));
         if (older) {
-            append(turn, key, cleared, null);
+            store(turn, cleared, null, null);
         }
     }
 
     private void count(@Nullable RetainedMessage before, @Nullable RetainedMessage now) {
-        if (before != null && before.single() != null) {
-            places.computeIfPresent(
-                    before.partition(), (p, count) -> count == 1 ? null : count - 1);
+        if (now != null && !now.cleared()) {
+            count(now.partition(), 1);
         }
-        if (now != null && now.single() != null) {
-            places.merge(now.partition(), 1, Integer::sum);
+        if (before != null && !before.cleared()) {
+            count(before.partition(), -1);
+        }
+    }
+
+    private void count(PartitionKey partition, int change) {
+        sources.compute(
+                partition,
+                (key, source) -> {
+                    if (source == null) {
+                        return new Source(key, change);
+                    }
+                    int messages = source.messages() + change;
+                    return messages == 0 ? null : new Source(source.key(), messages);
+                });
+    }
+
+    @Override
+    public RetainedIndex.Page matching(
+            TenantId tenant, AddressFilter filter, @Nullable String from) {
+        if (from == null) {
+            awaitPlacing();
+        }
+        lock.readLock().lock();
+        try {
+            return index.match(tenant, filter, from, sequence);
+        } finally {
+            lock.readLock().unlock();
         }
     }
 
     @Override
-    public List<RetainedMessage> matching(TenantId tenant, AddressFilter filter) {
-        awaitPlacing();
-        List<RetainedMessage> found = new ArrayList<>();
-        lock.readLock().lock();
-        try {
-            RetainedTrie trie = tries.get(tenant.name());
-            if (trie != null) {
-                trie.match(filter.segments(), found);
-            }
-        } finally {
-            lock.readLock().unlock();
-        }
-        return found;
+    public void load(
+            List<RetainedMessage> messages, LoopTurn turn, RetainedCache.Callback callback) {
+        cache.load(messages, turn, callback);
     }
 
-    /** What has its place in a topic's log by now is in the trie then. */
+    /** What has its place in a topic's log by now is in the index then. */
     private void awaitPlacing() {
         if (placing.getReadLockCount() > 0) {
             placing.writeLock().lock();
@@ -179,20 +232,17 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
     public @Nullable RetainedMessage at(TenantId tenant, String address) {
         lock.readLock().lock();
         try {
-            RetainedTrie trie = tries.get(tenant.name());
-            return trie == null ? null : trie.get(address);
+            return index.get(StateLog.key(tenant, address));
         } finally {
             lock.readLock().unlock();
         }
     }
 
     /** Shows it from now on, unless a later one is there. */
-    private RetainedMessage index(String key, RetainedMessage retained) {
-        int slash = key.indexOf('/');
+    private RetainedMessage index(RetainedMessage retained) {
         lock.writeLock().lock();
         try {
-            return tries.computeIfAbsent(key.substring(0, slash), t -> new RetainedTrie())
-                    .put(key.substring(slash + 1), retained);
+            return index.put(retained);
         } finally {
             lock.writeLock().unlock();
         }
@@ -200,14 +250,11 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
 
     /** Forgets that an address was cleared. */
     private void forget(String key, RetainedMessage cleared) {
-        int slash = key.indexOf('/');
         lock.writeLock().lock();
         try {
-            RetainedTrie trie = tries.get(key.substring(0, slash));
-            String address = key.substring(slash + 1);
-            RetainedMessage known = trie == null ? null : trie.get(address);
-            if (trie != null && known != null && !cleared.olderThan(known)) {
-                trie.remove(address);
+            RetainedMessage known = index.get(key);
+            if (known != null && !cleared.olderThan(known)) {
+                index.remove(key);
             }
         } finally {
             lock.writeLock().unlock();
@@ -218,42 +265,45 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
         @Override
         public @Nullable RetainedMessage apply(
                 String key, @Nullable RetainedMessage current, @Nullable ByteBuf event) {
-            RetainedMessage next = event == null ? null : RetainedMessage.read(event);
-            if (current != null && next != null && next.olderThan(current)) {
-                return current;
-            }
-            RetainedMessage shown = next == null ? null : index(key, next);
-            if (next == null && current != null && current.single() == null) {
+            RetainedMessage next = event == null ? null : read(key, event);
+
+            RetainedMessage shown = next == null ? null : index(next);
+            if (next == null && current != null && current.cleared()) {
                 forget(key, current); // a message is shown while its shard is read again
             }
             count(current, shown);
             return shown;
         }
 
+        private RetainedMessage read(String key, ByteBuf event) {
+            return RetainedMessage.read(key, event, RetainedStore.this::shared);
+        }
+
         /** The log is to end with the message that counts, whichever loop was quicker. */
         @Override
-        public ByteBuf instead(@Nullable RetainedMessage current, ByteBuf event) {
-            if (current == null || !RetainedMessage.read(event).olderThan(current)) {
-                return event;
-            }
-            ByteBuf again = Unpooled.buffer();
-            current.write(again);
-            return again;
+        public boolean outdated(RetainedMessage current, ByteBuf event) {
+            RetainedMessage next = read(current.key, event);
+            return next.olderThan(current) || next.sameAs(current);
+        }
+
+        @Override
+        public void located(RetainedMessage state, long offset) {
+            state.storedAt = offset;
         }
 
         @Override
         public void tally(RetainedMessage state, int sign, long[] sums) {
-            sums[0] += state.single() == null ? 0 : sign;
+            sums[0] += state.cleared() ? 0 : sign;
         }
 
         @Override
         public boolean fades(RetainedMessage state) {
-            return state.single() == null;
+            return state.cleared();
         }
 
         @Override
         public boolean obsolete(RetainedMessage state, long nowMillis) {
-            return state.single() == null && nowMillis - state.atMillis() > TOMBSTONE_MILLIS;
+            return state.cleared() && nowMillis - state.atMillis() > TOMBSTONE_MILLIS;
         }
 
         @Override
@@ -269,8 +319,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
 
         @Override
         public boolean encode(String key, RetainedMessage state, ByteBuf out) {
-            state.write(out);
-            return true;
+            return false; // every event is whole, so there is nothing to fold
         }
     }
 }

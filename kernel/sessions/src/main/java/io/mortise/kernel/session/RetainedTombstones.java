@@ -50,15 +50,15 @@ final class RetainedTombstones {
 
     private void lookNow() {
         Map<PartitionKey, Long> oldest = new HashMap<>();
-        boolean known = positions.keySet().containsAll(store.partitions());
-        if (!known) {
-            store.oldest(oldest);
-        }
+
         for (PartitionKey key : store.partitions()) {
             Topic topic = services.topics().find(key.topic());
             if (topic == null || !topic.config("cleanup.policy").contains("compact")) {
                 positions.remove(key);
             } else {
+                if (oldest.isEmpty() && !positions.containsKey(key)) {
+                    store.oldest(oldest);
+                }
                 look(topic, key, oldest);
             }
         }

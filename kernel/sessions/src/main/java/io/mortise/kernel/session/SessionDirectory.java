@@ -6,11 +6,11 @@ package io.mortise.kernel.session;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.PendingMessages;
 import io.mortise.kernel.delivery.SingleMessage;
 import io.mortise.kernel.session.SessionContents.Unacknowledged;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
@@ -22,20 +22,29 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Shows and deletes sessions for the administration. Any thread but an event loop; may block. */
 public final class SessionDirectory {
+    /** How much of the logs is read to count one session's backlog. */
+    private static final long BACKLOG_BUDGET_BYTES = 4 << 20;
+
+    /** How much of a topic is read to find the sessions that wait for its messages. */
+    private static final long WAITING_BUDGET_BYTES = 256 << 20;
+
+    private final DeliveryServices services;
     private final StateLog<StoredSession> log;
     private final SessionRegistry registry;
     private final Topics topics;
     private final Clock clock;
 
     SessionDirectory(SessionRegistry registry, DeliveryServices services) {
+        this.services = services;
         this.registry = registry;
         this.log = registry.log();
         this.topics = services.topics();
@@ -49,7 +58,8 @@ public final class SessionDirectory {
      * @param sinceMillis when its client went, in milliseconds since 1970; -1 while it is connected
      * @param expirySeconds kept so long without a client; 0xFFFFFFFF for ever
      * @param inFlight sent, and not acknowledged
-     * @param behind records that it has yet to look at; no more of them are for it
+     * @param behind messages that wait to be sent to it, without those of shared subscriptions
+     * @param behindIsExact false if counting stopped early: at least {@code behind} messages wait
      */
     public record SessionState(
             String clientId,
@@ -59,7 +69,8 @@ public final class SessionDirectory {
             long expirySeconds,
             List<String> subscriptions,
             int inFlight,
-            long behind) {
+            long behind,
+            boolean behindIsExact) {
         public SessionState {
             subscriptions = List.copyOf(subscriptions);
         }
@@ -90,12 +101,101 @@ public final class SessionDirectory {
     public @Nullable SessionState find(TenantId tenant, String clientId) {
         String key = StateLog.key(tenant, clientId);
         OnlineSession online = registry.online(key);
+        SessionBacklog backlog = backlog(key);
+        if (backlog == null) {
+            return null;
+        }
+        var pending = new PendingMessages(services, BACKLOG_BUDGET_BYTES);
+        PositionTable table = table(tenant, backlog);
+        long behind =
+                table == null
+                        ? 0
+                        : topics.all(tenant).stream()
+                                .mapToLong(
+                                        topic ->
+                                                backlog.count(
+                                                        topic,
+                                                        table,
+                                                        pending,
+                                                        services.security(),
+                                                        Long.MAX_VALUE))
+                                .sum();
+        boolean exact = table != null && pending.unfinished() == 0;
         return log.with(
                 key,
                 stored ->
-                        stored == null || stored.endsWithConnection()
-                                ? null // its will is kept, no more
-                                : state(clientId, stored, online));
+                        isPersistent(stored)
+                                ? state(clientId, stored, online, behind, exact)
+                                : null);
+    }
+
+    /** Of other sessions only the will is stored. */
+    private static boolean isPersistent(@Nullable StoredSession stored) {
+        return stored != null && !stored.endsWithConnection();
+    }
+
+    private @Nullable SessionBacklog backlog(String key) {
+        SessionBacklog stored =
+                log.with(
+                        key,
+                        session ->
+                                isPersistent(session)
+                                        ? new SessionBacklog(StateLog.id(key), session)
+                                        : null);
+        OnlineSession online = stored == null ? null : registry.online(key);
+        return online == null
+                ? stored
+                : onLoop(
+                        online,
+                        () -> online.started() ? new SessionBacklog(online) : stored,
+                        stored);
+    }
+
+    /** Returns null if the table cannot be read now. */
+    private @Nullable PositionTable table(TenantId tenant, SessionBacklog backlog) {
+        return registry.tables().load(tenant, backlog.tableId()).exceptionally(_ -> null).join();
+    }
+
+    /**
+     * Returns the client ids of at most {@code max} persistent sessions that would lose messages if
+     * a topic were deleted. If the topic is too large to find out, sessions that may do so are
+     * included.
+     */
+    public List<String> waitingIn(Topic topic, int max) {
+        String prefix = StateLog.key(topic.tenant(), "");
+        var pending = new PendingMessages(services, WAITING_BUDGET_BYTES);
+        Set<String> waiting = new TreeSet<>();
+        log.eachKey(
+                key -> {
+                    SessionBacklog backlog =
+                            waiting.size() < max && key.startsWith(prefix) ? backlog(key) : null;
+                    if (backlog != null && waits(backlog, topic, pending)) {
+                        waiting.add(StateLog.id(key));
+                    }
+                });
+        return List.copyOf(waiting);
+    }
+
+    private boolean waits(SessionBacklog backlog, Topic topic, PendingMessages pending) {
+        if (!backlog.subscribesTo(topic)) {
+            return backlog.hasInFlight(topic);
+        }
+        PositionTable table = table(topic.tenant(), backlog);
+        int unfinished = pending.unfinished();
+        return backlog.hasInFlight(topic)
+                || table == null
+                || backlog.count(topic, table, pending, services.security(), 1) > 0
+                || pending.unfinished() > unfinished;
+    }
+
+    private static <T> T onLoop(OnlineSession online, Supplier<T> look, T ifEnded) {
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> online.closed() ? ifEnded : look.get(), online.request().loop())
+                    .join();
+        } catch (RejectedExecutionException loopEnded) {
+            return ifEnded;
+        }
     }
 
     /** What a session holds, also one that ends with its connection; nothing if there is none. */
@@ -103,17 +203,7 @@ public final class SessionDirectory {
         String key = StateLog.key(tenant, clientId);
         SessionContents kept = log.with(key, this::contents);
         OnlineSession online = registry.online(key);
-        if (online == null) {
-            return kept;
-        }
-        try {
-            return CompletableFuture.supplyAsync(
-                            () -> online.closed() ? kept : contents(online, kept.will()),
-                            online.request().loop())
-                    .join();
-        } catch (RejectedExecutionException loopEnded) {
-            return kept;
-        }
+        return online == null ? kept : onLoop(online, () -> contents(online, kept.will()), kept);
     }
 
     private SessionContents contents(@Nullable StoredSession stored) {
@@ -164,7 +254,11 @@ public final class SessionDirectory {
     }
 
     private SessionState state(
-            String clientId, StoredSession stored, @Nullable OnlineSession online) {
+            String clientId,
+            StoredSession stored,
+            @Nullable OnlineSession online,
+            long behind,
+            boolean exact) {
         boolean connected = stored.disconnectedAtMillis == StoredSession.CONNECTED;
         return new SessionState(
                 clientId,
@@ -176,27 +270,7 @@ public final class SessionDirectory {
                 // Read off its loop: one int, at worst a moment old, spares a list a hand-off a
                 // row.
                 online == null ? stored.outbound.size() : online.inFlight().size(),
-                behind(stored));
-    }
-
-    private long behind(StoredSession stored) {
-        long behind = 0;
-        for (Map.Entry<PartitionKey, StoredSession.Position> each : stored.positions.entrySet()) {
-            Partition partition = partition(each.getKey());
-            long offset = each.getValue().offset;
-            if (partition != null && offset != StoredSession.UNSETTLED) {
-                long from = Math.max(offset, partition.logStartOffset());
-                long finished = each.getValue().finished.tailSet(LogPosition.at(from)).size();
-                behind += Math.max(0, partition.highWatermark() - from - finished);
-            }
-        }
-        return behind;
-    }
-
-    private @Nullable Partition partition(PartitionKey key) {
-        Topic topic = topics.find(key.topic());
-        return topic == null || key.index() >= topic.partitionCount()
-                ? null
-                : topic.partition(key.index());
+                behind,
+                exact);
     }
 }

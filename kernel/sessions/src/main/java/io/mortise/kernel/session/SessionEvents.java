@@ -3,7 +3,23 @@
 
 package io.mortise.kernel.session;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.mortise.kernel.session.SessionFields.NO_PARTITION;
+import static io.mortise.kernel.session.SessionFields.readBlob;
+import static io.mortise.kernel.session.SessionFields.readOutbound;
+import static io.mortise.kernel.session.SessionFields.readPartition;
+import static io.mortise.kernel.session.SessionFields.readPlace;
+import static io.mortise.kernel.session.SessionFields.readPrincipal;
+import static io.mortise.kernel.session.SessionFields.readRetained;
+import static io.mortise.kernel.session.SessionFields.readSubscription;
+import static io.mortise.kernel.session.SessionFields.readText;
+import static io.mortise.kernel.session.SessionFields.writeBlob;
+import static io.mortise.kernel.session.SessionFields.writeOutbound;
+import static io.mortise.kernel.session.SessionFields.writePartition;
+import static io.mortise.kernel.session.SessionFields.writePositions;
+import static io.mortise.kernel.session.SessionFields.writePrincipal;
+import static io.mortise.kernel.session.SessionFields.writeRetained;
+import static io.mortise.kernel.session.SessionFields.writeSubscription;
+import static io.mortise.kernel.session.SessionFields.writeText;
 
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
@@ -12,11 +28,7 @@ import io.mortise.kernel.session.StoredSession.Place;
 import io.mortise.kernel.session.StoredSession.Position;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.kernel.state.StateCodec;
-import io.mortise.spi.TenantId;
-import io.mortise.spi.TopicId;
-import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Subscription;
-import io.mortise.spi.broker.Subscription.RetainHandling;
 import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -24,15 +36,14 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.UUID;
 
 /**
- * The events of a stored session: one byte of kind, then fields, big endian, strings and blobs
- * behind a 32-bit length. Kinds are never reused.
+ * The events of a stored session: one byte for the kind, then {@linkplain SessionFields fields}.
+ * Kinds are never reused. Those named FIXED_WIDTH were written by releases up to 0.4.0, and are
+ * only read.
  */
 final class SessionEvents implements StateCodec<StoredSession> {
-    private static final byte STATE = 1;
+    private static final byte FIXED_WIDTH_STATE = 1;
     private static final byte OPENED = 2;
     private static final byte SUBSCRIBED = 3;
     private static final byte UNSUBSCRIBED = 4;
@@ -42,18 +53,14 @@ final class SessionEvents implements StateCodec<StoredSession> {
     private static final byte COMPLETED = 8;
     private static final byte INBOUND = 9;
     private static final byte RELEASED = 10;
-    private static final byte CLOSED = 11;
+    private static final byte FIXED_WIDTH_CLOSED = 11;
     private static final byte EXPIRY = 12;
     private static final byte WILL_DONE = 13;
     private static final byte DISCONNECTED = 14;
     private static final byte SETTLED = 15;
-
-    /**
-     * In place of an offset: those of a commit marker and of a record of its transaction follow.
-     */
-    private static final long IN_TRANSACTION = -2;
-
-    private static final RetainHandling[] RETAIN_HANDLINGS = RetainHandling.values();
+    private static final byte STATE = 16;
+    private static final byte SAVED = 17;
+    private static final byte CLOSED = 18;
 
     private final GroupMembers members;
 
@@ -98,6 +105,13 @@ final class SessionEvents implements StateCodec<StoredSession> {
     static ByteBuf positions(Map<PartitionKey, LogPosition> positions) {
         ByteBuf out = Unpooled.buffer().writeByte(POSITIONS);
         writePositions(out, positions);
+        return out;
+    }
+
+    /** Replaces all positions. */
+    static ByteBuf saved(SavedPositions positions) {
+        ByteBuf out = Unpooled.buffer().writeByte(SAVED);
+        positions.write(out);
         return out;
     }
 
@@ -148,12 +162,9 @@ final class SessionEvents implements StateCodec<StoredSession> {
     }
 
     static ByteBuf closed(
-            long atMillis,
-            Map<PartitionKey, LogPosition> positions,
-            int lastIdentifier,
-            InFlight inFlight) {
+            long atMillis, SavedPositions positions, int lastIdentifier, InFlight inFlight) {
         ByteBuf out = Unpooled.buffer().writeByte(CLOSED).writeLong(atMillis);
-        writePositions(out, positions);
+        positions.write(out);
         out.writeShort(lastIdentifier).writeInt(inFlight.size());
         inFlight.each(
                 (id, state, qos, partition, place) -> {
@@ -192,8 +203,8 @@ final class SessionEvents implements StateCodec<StoredSession> {
         }
         ByteBuf in = event.duplicate();
         byte kind = in.readByte();
-        if (kind == STATE) {
-            StoredSession whole = readState(in);
+        if (whole(event)) {
+            StoredSession whole = decode(key, event);
             members.replaced(key, current, whole);
             return whole;
         }
@@ -247,7 +258,8 @@ final class SessionEvents implements StateCodec<StoredSession> {
             case COMPLETED -> session.outbound.remove(in.readUnsignedShort());
             case INBOUND -> applyInbound(session, in);
             case RELEASED -> session.inbound.remove(in.readUnsignedShort());
-            case CLOSED -> applyClosed(session, in);
+            case SAVED -> session.replacePositions(SavedPositions.read(in));
+            case CLOSED, FIXED_WIDTH_CLOSED -> applyClosed(session, kind, in);
             case EXPIRY -> session.expirySeconds = in.readLong();
             case WILL_DONE -> session.will = null;
             case SETTLED -> applySettled(session, in);
@@ -299,9 +311,13 @@ final class SessionEvents implements StateCodec<StoredSession> {
         }
     }
 
-    private static void applyClosed(StoredSession session, ByteBuf in) {
+    private static void applyClosed(StoredSession session, byte kind, ByteBuf in) {
         session.disconnectedAtMillis = in.readLong();
-        applyPositions(session, in);
+        if (kind == CLOSED) {
+            session.replacePositions(SavedPositions.read(in));
+        } else {
+            applyPositions(session, in);
+        }
         session.lastIdentifier = in.readUnsignedShort();
         session.outbound.clear();
         for (int i = in.readInt(); i > 0; i--) {
@@ -312,13 +328,13 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     @Override
     public boolean whole(ByteBuf event) {
-        return event.getByte(event.readerIndex()) == STATE;
+        byte kind = event.getByte(event.readerIndex());
+        return kind == STATE || kind == FIXED_WIDTH_STATE;
     }
 
     @Override
     public boolean begins(ByteBuf event) {
-        byte kind = event.getByte(event.readerIndex());
-        return kind == OPENED || kind == STATE;
+        return event.getByte(event.readerIndex()) == OPENED || whole(event);
     }
 
     @Override
@@ -353,231 +369,17 @@ final class SessionEvents implements StateCodec<StoredSession> {
                 + " or miss a subscription of theirs: have them connect with Clean Start once";
     }
 
-    // The whole state.
-
     @Override
     public boolean encode(String key, StoredSession session, ByteBuf out) {
-        out.writeByte(STATE).writeLong(session.number).writeInt(session.slots);
-        out.writeLong(session.incarnation).writeLong(session.expirySeconds);
-        out.writeLong(session.disconnectedAtMillis);
-        writePrincipal(out, session.principal);
-        writeText(out, session.host);
-        writeBlob(out, session.will);
-        out.writeLong(session.willDelaySeconds).writeShort(session.lastIdentifier);
-        out.writeInt(session.subscriptions.size());
-        session.subscriptions.values().forEach(each -> writeSubscription(out, each));
-        out.writeInt(session.positions.size());
-        session.positions.forEach((partition, position) -> write(out, partition, position));
-        out.writeInt(session.outbound.size());
-        session.outbound.forEach(
-                (id, outbound) -> {
-                    out.writeShort(id);
-                    writeOutbound(out, outbound);
-                });
-        encodeInbound(session, out);
-        out.writeLong(session.cutOffAtMillis);
-        writeRetained(out, retained(session));
+        SessionStateFormat.write(session, out.writeByte(STATE));
         return true;
     }
 
-    private static void write(ByteBuf out, PartitionKey partition, Position position) {
-        writePartition(out, partition);
-        writePlace(out, new LogPosition(position.offset, position.within));
-        out.writeInt(position.finished.size());
-        position.finished.forEach(place -> writePlace(out, place));
-    }
-
-    private static Map<Integer, RetainedPlace> retained(StoredSession session) {
-        Map<Integer, RetainedPlace> found = new TreeMap<>();
-        session.outbound.forEach(
-                (id, outbound) -> {
-                    if (outbound.retained() != null) {
-                        found.put(id, outbound.retained());
-                    }
-                });
-        return found;
-    }
-
-    private static void encodeInbound(StoredSession session, ByteBuf out) {
-        out.writeInt(session.inbound.size());
-        session.inbound.forEach(
-                (id, place) -> {
-                    out.writeShort(id);
-                    writePartition(out, place.partition());
-                    out.writeLong(place.offset());
-                });
-        out.writeLong(session.seen).writeInt(session.seenBeyond.size());
-        session.seenBeyond.forEach(out::writeLong);
-    }
-
-    private static StoredSession readState(ByteBuf in) {
-        StoredSession session = new StoredSession();
-        session.number = in.readLong();
-        session.slots = in.readInt();
-        session.incarnation = in.readLong();
-        session.expirySeconds = in.readLong();
-        session.disconnectedAtMillis = in.readLong();
-        session.principal = readPrincipal(in);
-        session.host = readText(in);
-        session.will = readBlob(in);
-        session.willDelaySeconds = in.readLong();
-        session.lastIdentifier = in.readUnsignedShort();
-        for (int i = in.readInt(); i > 0; i--) {
-            Subscription subscription = readSubscription(in);
-            session.subscriptions.put(subscription.filter().text(), subscription);
-        }
-        for (int i = in.readInt(); i > 0; i--) {
-            Position position = session.position(readPartition(in));
-            position.moveTo(readPlace(in));
-            for (int k = in.readInt(); k > 0; k--) {
-                position.finished.add(readPlace(in));
-            }
-        }
-        for (int i = in.readInt(); i > 0; i--) {
-            session.outbound.put(in.readUnsignedShort(), readOutbound(in));
-        }
-        readInbound(session, in);
-        if (in.isReadable()) { // 0.3 ended here
-            session.cutOffAtMillis = in.readLong();
-            readRetained(session, in);
-        }
-        return session;
-    }
-
-    private static void readInbound(StoredSession session, ByteBuf in) {
-        for (int i = in.readInt(); i > 0; i--) {
-            session.inbound.put(
-                    in.readUnsignedShort(), new Place(readPartition(in), in.readLong()));
-        }
-        session.seen = in.readLong();
-        for (int i = in.readInt(); i > 0; i--) {
-            session.seenBeyond.add(in.readLong());
-        }
-    }
-
-    // Fields.
-
-    private static final PartitionKey NO_PARTITION =
-            new PartitionKey(new TopicId(new UUID(0, 0)), 0);
-
-    private static ByteBuf writePartition(ByteBuf out, PartitionKey partition) {
-        UUID uuid = partition.topic().uuid();
-        out.writeLong(uuid.getMostSignificantBits()).writeLong(uuid.getLeastSignificantBits());
-        return out.writeInt(partition.index());
-    }
-
-    private static PartitionKey readPartition(ByteBuf in) {
-        UUID uuid = new UUID(in.readLong(), in.readLong());
-        return new PartitionKey(new TopicId(uuid), in.readInt());
-    }
-
-    private static void writePositions(ByteBuf out, Map<PartitionKey, LogPosition> positions) {
-        out.writeInt(positions.size());
-        positions.forEach((partition, place) -> writePlace(writePartition(out, partition), place));
-    }
-
-    /** An offset alone, unless it is in a transaction. */
-    private static void writePlace(ByteBuf out, LogPosition place) {
-        if (place.inTransaction()) {
-            out.writeLong(IN_TRANSACTION).writeLong(place.offset()).writeLong(place.within());
-        } else {
-            out.writeLong(place.offset());
-        }
-    }
-
-    private static LogPosition readPlace(ByteBuf in) {
-        long first = in.readLong();
-        return first == IN_TRANSACTION
-                ? new LogPosition(in.readLong(), in.readLong())
-                : LogPosition.at(first);
-    }
-
-    private static void writeOutbound(ByteBuf out, Outbound outbound) {
-        PartitionKey partition = outbound.partition();
-        out.writeByte(outbound.state()).writeByte(outbound.qos());
-        writePartition(out, partition == null ? NO_PARTITION : partition);
-        writePlace(out, outbound.place());
-    }
-
-    private static Outbound readOutbound(ByteBuf in) {
-        byte state = in.readByte();
-        int qos = in.readByte();
-        PartitionKey partition = readPartition(in);
-        boolean none = partition.equals(NO_PARTITION);
-        return new Outbound(state, qos, none ? null : partition, readPlace(in));
-    }
-
-    /** Behind everything else: 0.3 did not write it. */
-    private static void writeRetained(ByteBuf out, Map<Integer, RetainedPlace> places) {
-        out.writeInt(places.size());
-        places.forEach(
-                (id, place) -> {
-                    out.writeShort(id);
-                    writeText(out, place.address());
-                    writePartition(out, place.partition());
-                    out.writeInt(place.epoch()).writeLong(place.offset());
-                });
-    }
-
-    private static void readRetained(StoredSession session, ByteBuf in) {
-        for (int i = in.isReadable() ? in.readInt() : 0; i > 0; i--) {
-            int id = in.readUnsignedShort();
-            RetainedPlace place =
-                    new RetainedPlace(readText(in), readPartition(in), in.readInt(), in.readLong());
-            session.outbound.computeIfPresent(id, (same, outbound) -> outbound.of(place));
-        }
-    }
-
-    private static void writeSubscription(ByteBuf out, Subscription subscription) {
-        writeText(out, subscription.filter().text());
-        out.writeByte(subscription.maximumQos());
-        out.writeBoolean(subscription.noLocal()).writeBoolean(subscription.retainAsPublished());
-        out.writeByte(subscription.retainHandling().ordinal()).writeInt(subscription.identifier());
-    }
-
-    private static Subscription readSubscription(ByteBuf in) {
-        return new Subscription(
-                new AddressFilter(readText(in)),
-                in.readByte(),
-                in.readBoolean(),
-                in.readBoolean(),
-                RETAIN_HANDLINGS[in.readByte()],
-                in.readInt());
-    }
-
-    private static void writePrincipal(ByteBuf out, Principal principal) {
-        writeText(out, principal.tenant().name());
-        writeText(out, principal.name());
-        out.writeBoolean(principal.anonymous());
-    }
-
-    private static Principal readPrincipal(ByteBuf in) {
-        return new Principal(new TenantId(readText(in)), readText(in), in.readBoolean());
-    }
-
-    private static void writeText(ByteBuf out, String text) {
-        writeBlob(out, text.getBytes(UTF_8));
-    }
-
-    private static String readText(ByteBuf in) {
-        byte[] bytes = readBlob(in);
-        return bytes == null ? "" : new String(bytes, UTF_8);
-    }
-
-    private static void writeBlob(ByteBuf out, byte @Nullable [] bytes) {
-        out.writeInt(bytes == null ? -1 : bytes.length);
-        if (bytes != null) {
-            out.writeBytes(bytes);
-        }
-    }
-
-    private static byte @Nullable [] readBlob(ByteBuf in) {
-        int length = in.readInt();
-        if (length < 0) {
-            return null;
-        }
-        byte[] bytes = new byte[length];
-        in.readBytes(bytes);
-        return bytes;
+    @Override
+    public StoredSession decode(String key, ByteBuf whole) {
+        ByteBuf in = whole.duplicate();
+        return in.readByte() == STATE
+                ? SessionStateFormat.read(in)
+                : SessionStateFormat.readFixedWidth(in);
     }
 }

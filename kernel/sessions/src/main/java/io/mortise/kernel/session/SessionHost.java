@@ -28,4 +28,7 @@ interface SessionHost {
 
     /** Positions that nobody knows yet. */
     UnsettledPositions unsettled();
+
+    /** The positions that sessions share. */
+    PositionTables tables();
 }

@@ -35,27 +35,26 @@ record SessionOpening(
             SessionRequest request,
             RandomGenerator random,
             Clock clock) {
-        StateLog.Shard<StoredSession> shard = log.shard(key);
-        shard.lock.lock();
-        try {
-            StoredSession stored = shard.states.get(key);
-            long now = clock.wallMillis();
-            boolean usable = stored != null && !request.cleanStart() && !expired(stored, now);
-            ResumedState state =
-                    usable
-                            ? ResumedState.of(stored, request.expirySeconds())
-                            : ResumedState.fresh(random.nextLong(), request.expirySeconds());
-            boolean due = stored != null && (!usable || stored.willAtMillis() <= now);
-            return new SessionOpening(
-                    state,
-                    stored != null && !usable,
-                    usable || request.expirySeconds() > 0,
-                    due ? stored.will : null,
-                    stored == null ? request.principal() : stored.principal,
-                    stored == null ? request.host() : stored.host);
-        } finally {
-            shard.lock.unlock();
-        }
+        return log.withPinned(
+                key,
+                stored -> {
+                    long now = clock.wallMillis();
+                    boolean usable =
+                            stored != null && !request.cleanStart() && !expired(stored, now);
+                    ResumedState state =
+                            usable
+                                    ? ResumedState.of(stored, request.expirySeconds())
+                                    : ResumedState.fresh(
+                                            random.nextLong(), request.expirySeconds());
+                    boolean due = stored != null && (!usable || stored.willAtMillis() <= now);
+                    return new SessionOpening(
+                            state,
+                            stored != null && !usable,
+                            usable || request.expirySeconds() > 0,
+                            due ? stored.will : null,
+                            stored == null ? request.principal() : stored.principal,
+                            stored == null ? request.host() : stored.host);
+                });
     }
 
     /** Whether the time of a session that nobody holds is over. */

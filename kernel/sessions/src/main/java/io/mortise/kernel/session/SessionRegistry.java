@@ -28,12 +28,14 @@ import io.mortise.spi.broker.Receiver;
 import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.plugin.Metrics;
+import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.storage.KeyValueSpace;
 import io.netty.buffer.ByteBufUtil;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -53,6 +55,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private static final long LOOK_NANOS = 5_000_000_000L;
     private static final long TOMBSTONES_NANOS = 1_000_000_000L;
 
+    private static final long TABLE_SWEEP_NANOS = 900_000_000_000L;
     private static final Refusal NOT_READY =
             new Refusal(Reason.NOT_READY, "sessions are not open yet, or no more");
 
@@ -70,17 +73,14 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private final Executor background;
     private final FailedShards failedShards;
     private final UnsettledPositions unsettled;
+    private final PositionTables tables;
     private final RetainedTombstones cleared;
     private final SharedGroups groups;
     private volatile boolean open;
     private final SessionGauges gauges;
     private final SysTopics sys;
     private final RetainedMessages allRetained;
-    private @Nullable Registration sweeps;
-    private @Nullable Registration tombstones;
-    private @Nullable Registration flushing;
-    private @Nullable Registration looking;
-    private @Nullable Registration tidying;
+    private volatile List<Registration> timers = List.of();
 
     /**
      * @param queues where groups share messages, started before
@@ -119,6 +119,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         states,
                         space == null ? null : new StateIndex(space));
         this.retained = new RetainedStore(services, states);
+        this.tables = new PositionTables(services, states);
         this.gauges = new SessionGauges(metrics, log, retained);
         this.marks = new ExactlyOnceMarks(services, states);
         this.contexts = new LoopContexts(services, retained, marks);
@@ -140,6 +141,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     public CompletionStage<Void> start() {
         return log.open()
                 .thenCompose(done -> retained.log().open())
+                .thenCompose(done -> tables.start())
                 .thenCompose(done -> marks.log().open())
                 .thenCompose(
                         done ->
@@ -158,13 +160,16 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         offline.takeOver();
         unsettled.start();
         groups.start();
-        sweeps = services.scheduler().repeat(this::sweep, SWEEP_NANOS);
-        tidying = services.scheduler().repeat(this::tidy, TIDY_NANOS);
-        tombstones = services.scheduler().repeat(cleared::look, TOMBSTONES_NANOS);
-        if (log.sleeps()) {
-            flushing = services.scheduler().repeat(log::flush, FLUSH_NANOS);
-            looking = services.scheduler().repeat(offline::lookAhead, LOOK_NANOS);
-        }
+        offline.lookAhead();
+        Scheduler scheduler = services.scheduler();
+        timers =
+                List.of(
+                        scheduler.repeat(this::sweep, SWEEP_NANOS),
+                        scheduler.repeat(this::tidy, TIDY_NANOS),
+                        scheduler.repeat(cleared::look, TOMBSTONES_NANOS),
+                        scheduler.repeat(log::flush, FLUSH_NANOS),
+                        scheduler.repeat(offline::lookAhead, LOOK_NANOS),
+                        scheduler.repeat(() -> tables.sweep(log), TABLE_SWEEP_NANOS));
         open = true;
     }
 
@@ -242,6 +247,16 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         return new SessionDirectory(this, services);
     }
 
+    /** Lists and deletes retained messages. */
+    public RetainedDirectory retainedDirectory() {
+        return new RetainedDirectory(retained, services, background);
+    }
+
+    @Override
+    public PositionTables tables() {
+        return tables;
+    }
+
     @Override
     public RetainedMessages retained() {
         return allRetained;
@@ -308,19 +323,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                 connection.end(reason);
             }
         }
-        if (sweeps != null) {
-            sweeps.close();
-        }
-        if (tidying != null) {
-            tidying.close();
-        }
-        if (tombstones != null) {
-            tombstones.close();
-        }
-        if (flushing != null && looking != null) {
-            flushing.close();
-            looking.close();
-        }
+        timers.forEach(Registration::close);
         unsettled.close();
         log.close();
         gauges.close();
@@ -338,6 +341,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         private volatile boolean orphanPublished;
         private volatile boolean stored;
         private volatile @Nullable Refusal unreadable;
+        private volatile @Nullable PositionTable loadedTable;
 
         Connection(String key, SessionRequest request, Receiver receiver, OpenCallback callback) {
             this.key = key;
@@ -423,9 +427,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         private void begin() {
             Refusal refused = usable(key) ? unreadable : NOT_READY;
             if (refused != null) { // it may have waited while the shard failed
-                releaseWill(request);
-                callback.completed(null, refused);
-                release();
+                refuse(refused);
                 return;
             }
             if (!log.pinned(key, this)) {
@@ -434,6 +436,15 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             }
             SessionOpening opening =
                     SessionOpening.decide(log, key, request, random, services.clock());
+            boolean isNew = opening.kept() && !opening.state().present() && !opening.forget();
+            Refusal full = isNew ? services.memory().admit("a new persistent session") : null;
+            if (full != null) {
+                refuse(full);
+                return;
+            }
+            if (!supplyTable(opening.state())) {
+                return;
+            }
             byte[] due = orphanPublished ? null : opening.orphanWill();
             if (due == null) {
                 context = contexts.acquire(request.principal().tenant(), request.loop());
@@ -446,9 +457,50 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             }
         }
 
-        /** The session may have changed meanwhile: it is looked at again. */
+        private void refuse(Refusal refusal) {
+            releaseWill(request);
+            callback.completed(null, refusal);
+            release();
+        }
+
+        /**
+         * Returns false if the session's table has to be read first; it begins again after that.
+         */
+        private boolean supplyTable(ResumedState state) {
+            long id = state.positions().tableId();
+            PositionTable table = loadedTable;
+            loadedTable = null;
+            if (table == null || table.id() != id) {
+                table = tables.cached(id);
+            }
+            if (table != null) {
+                state.table(table);
+                return true;
+            }
+            var _ =
+                    tables.load(request.principal().tenant(), id)
+                            .whenComplete(
+                                    (loaded, failure) -> {
+                                        loadedTable = loaded;
+                                        if (failure != null) {
+                                            unreadable =
+                                                    new Refusal(
+                                                            Reason.STORAGE_UNAVAILABLE,
+                                                            "the session cannot be read: "
+                                                                    + failure.getMessage());
+                                        }
+                                        beginAgain();
+                                    });
+            return false;
+        }
+
         private void beginAfterWill() {
             orphanPublished = true;
+            beginAgain();
+        }
+
+        /** The session may have changed meanwhile: it is looked at again. */
+        private void beginAgain() {
             try {
                 request.loop().execute(this::begin);
             } catch (RejectedExecutionException gone) {

@@ -15,7 +15,9 @@ import io.mortise.spi.queue.QueueListener;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The groups that one connected session is in. Their messages are delivered at QoS 1 at most and
@@ -70,6 +72,10 @@ final class SharedSubscriptions {
         member.join(then);
     }
 
+    boolean contains(AddressFilter filter) {
+        return filter.shared() && member(filter) != null;
+    }
+
     /** How many groups it is in. */
     int size() {
         return members.size();
@@ -96,6 +102,7 @@ final class SharedSubscriptions {
             return false;
         }
         members.remove(member);
+        forgetFinished();
         former.add(member);
         member.leave();
         return true;
@@ -118,6 +125,17 @@ final class SharedSubscriptions {
         former.forEach(Member::end);
         members = List.of();
         former.clear();
+    }
+
+    private void forgetFinished() {
+        Set<QueueConsumer> unacknowledged = inFlight.groups();
+        for (Iterator<Member> each = former.iterator(); each.hasNext(); ) {
+            Member member = each.next();
+            if (!unacknowledged.contains(member.consumer)) {
+                member.end();
+                each.remove();
+            }
+        }
     }
 
     /** In one group. */

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -30,6 +31,9 @@ final class StoredSession extends FoldedState {
 
     /** Position in a partition that had no leader when the session subscribed. */
     static final long UNSETTLED = -1;
+
+    /** Offset of a position that only holds finished records: the table has the real one. */
+    private static final long IN_TABLE = -3;
 
     /**
      * A message on its way out.
@@ -69,21 +73,28 @@ final class StoredSession extends FoldedState {
         long offset;
         long within = LogPosition.OUTSIDE;
 
-        /** Records that come later, and are done with. */
-        final TreeSet<LogPosition> finished = new TreeSet<>();
+        /** Records that come later, and are done with; null while there never were any. */
+        private @Nullable TreeSet<LogPosition> finished;
 
         Position(long offset) {
             this.offset = offset;
         }
 
+        Set<LogPosition> finished() {
+            return finished == null ? Set.of() : finished;
+        }
+
         void moveTo(LogPosition next) {
             offset = next.offset();
             within = next.within();
-            finished.headSet(next).clear();
+            if (finished != null) {
+                finished.headSet(next).clear();
+            }
         }
 
         void finish(LogPosition record) {
             if (record.compareTo(new LogPosition(offset, within)) >= 0) {
+                finished = finished == null ? new TreeSet<>() : finished;
                 finished.add(record);
             }
         }
@@ -97,6 +108,10 @@ final class StoredSession extends FoldedState {
     byte @Nullable [] will;
     long willDelaySeconds;
     final Map<String, Subscription> subscriptions = new LinkedHashMap<>();
+
+    /** The table that has the positions which {@link #positions} lacks. */
+    long tableId = PositionTable.NONE.id();
+
     final Map<PartitionKey, Position> positions = new HashMap<>();
     final TreeMap<Integer, Outbound> outbound = new TreeMap<>();
     int lastIdentifier;
@@ -177,6 +192,31 @@ final class StoredSession extends FoldedState {
     }
 
     Position position(PartitionKey partition) {
-        return positions.computeIfAbsent(partition, p -> new Position(0));
+        return positions.computeIfAbsent(partition, p -> new Position(IN_TABLE));
+    }
+
+    /** Returns a copy of the positions. */
+    SavedPositions savedPositions() {
+        Map<PartitionKey, LogPosition> explicit = new HashMap<>();
+        positions.forEach(
+                (partition, position) -> {
+                    if (position.offset != IN_TABLE) {
+                        explicit.put(partition, new LogPosition(position.offset, position.within));
+                    }
+                });
+        return new SavedPositions(tableId, explicit);
+    }
+
+    /** An unsettled position does not replace a known one, which was settled in the background. */
+    void replacePositions(SavedPositions saved) {
+        tableId = saved.tableId();
+        positions.keySet().retainAll(saved.explicit().keySet());
+        saved.explicit()
+                .forEach(
+                        (partition, next) -> {
+                            if (next.offset() != UNSETTLED || !positions.containsKey(partition)) {
+                                position(partition).moveTo(next);
+                            }
+                        });
     }
 }

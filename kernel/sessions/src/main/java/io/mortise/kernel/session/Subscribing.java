@@ -6,6 +6,7 @@ package io.mortise.kernel.session;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Session.SubscribeCallback;
@@ -18,20 +19,22 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * What one connected session asks to be subscribed to: checks, changes, and confirms when that is
  * noted. Used on its loop.
  */
 final class Subscribing {
+    /** The most subscriptions of one session, shared ones included. */
+    static final int MAX_SUBSCRIPTIONS = 100_000;
+
     private final OnlineSession session;
     private final SessionSubscriptions subscriptions;
     private final SharedSubscriptions shared;
     private final ReadingPlaces places;
+    private final PositionSaver saver;
     private final RetainedDelivery retained;
     private final Journal journal;
     private final UnsettledPositions unsettled;
@@ -41,13 +44,14 @@ final class Subscribing {
      * do, it is confirmed at once: one that has got all it wanted by then may hang up with the
      * confirmation unread, and TCP drops what it had acknowledged last (RFC 1122, 4.2.2.13).
      */
-    private final Set<Subscription> noted;
+    private final Map<AddressFilter, Subscription> noted = new HashMap<>();
 
     Subscribing(
             OnlineSession session,
             SessionSubscriptions subscriptions,
             SharedSubscriptions shared,
             ReadingPlaces places,
+            PositionSaver saver,
             RetainedDelivery retained,
             Journal journal,
             UnsettledPositions unsettled,
@@ -56,18 +60,25 @@ final class Subscribing {
         this.subscriptions = subscriptions;
         this.shared = shared;
         this.places = places;
+        this.saver = saver;
         this.retained = retained;
         this.journal = journal;
         this.unsettled = unsettled;
-        this.noted = new HashSet<>(noted);
+        noted.forEach(subscription -> this.noted.put(subscription.filter(), subscription));
     }
 
     void subscribe(List<Subscription> asked, SubscribeCallback callback) {
         List<@Nullable Refusal> refusals = new ArrayList<>();
         List<Subscription> granted = new ArrayList<>();
+        int total = subscriptions.size() + shared.size();
         for (Subscription subscription : asked) {
             Refusal refusal =
                     SubscribeRules.check(session, session.context().delivery, subscription);
+            AddressFilter filter = subscription.filter();
+            if (refusal == null && !subscriptions.contains(filter) && !shared.contains(filter)) {
+                refusal = admit(total);
+                total += refusal == null ? 1 : 0;
+            }
             refusals.add(refusal);
             if (refusal == null) {
                 granted.add(subscription);
@@ -87,6 +98,20 @@ final class Subscribing {
                 subscribe(subscription, all);
             }
         }
+    }
+
+    private @Nullable Refusal admit(int existing) {
+        if (existing >= MAX_SUBSCRIPTIONS) {
+            return new Refusal(
+                    Reason.QUOTA_EXCEEDED,
+                    "client '"
+                            + session.id()
+                            + "' has "
+                            + MAX_SUBSCRIPTIONS
+                            + " subscriptions, which is the limit; use wildcards or several"
+                            + " clients");
+        }
+        return session.context().delivery.services().memory().admit("a new subscription");
     }
 
     /** Retained messages are not sent to groups (MQTT 5.0, 4.8.2). */
@@ -116,9 +141,13 @@ final class Subscribing {
     }
 
     private void subscribe(Subscription subscription, Confirmations all) {
-        List<AddressFilter> before = subscriptions.filters();
+
         boolean isNew = subscriptions.add(subscription);
-        Map<PartitionKey, Long> from = begin(subscription.filter(), before);
+        boolean unchanged = subscription.equals(noted.get(subscription.filter()));
+        if (!unchanged) {
+            saver.subscribed();
+        }
+        Map<PartitionKey, Long> from = isNew ? begin(subscription.filter()) : Map.of();
         RetainedDelivery.Wish wish = retained.take(subscription, isNew);
         Journal.Confirmation then =
                 refusal -> {
@@ -132,44 +161,42 @@ final class Subscribing {
                         retained.refused(wish);
                     }
                 };
-        if (noted.contains(subscription)) {
+        if (unchanged) {
             session.context().turn.loop().execute(() -> then.completed(null));
         } else {
-            changes(subscription.filter());
+            noted.remove(subscription.filter());
             journal.note(SessionEvents.subscribed(subscription, from), then);
         }
     }
 
-    private void changes(AddressFilter filter) {
-        noted.removeIf(each -> each.filter().equals(filter));
-    }
-
-    /** Where it begins in partitions that nothing before may have held for. */
-    private Map<PartitionKey, Long> begin(AddressFilter filter, List<AddressFilter> before) {
+    /**
+     * Begins to read the partitions that no earlier subscription could match in.
+     *
+     * @return the offsets to save with the subscription
+     */
+    private Map<PartitionKey, Long> begin(AddressFilter filter) {
+        List<Topic> topics = subscriptions.topicsAddedBy(filter);
+        boolean saveAll =
+                journal.kept()
+                        && session.started()
+                        && SessionSubscriptions.partitionCount(topics)
+                                > PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE;
         Map<PartitionKey, Long> from = new HashMap<>();
-        for (Feed feed : subscriptions.feeds(filter)) {
-            if (!mayHold(before, feed.topic())) {
-                from.put(feed.key(), places.beginHere(feed));
+        for (Topic topic : topics) {
+            @Nullable Feed[] feeds = session.context().delivery.feeds().of(topic);
+            for (int i = 0; i < feeds.length; i++) {
+                Feed feed = feeds[i];
+                long start = feed == null ? StoredSession.UNSETTLED : places.beginHere(feed);
+                if (journal.kept() && (feed == null || !saveAll)) {
+                    from.put(new PartitionKey(topic.id(), i), start);
+                }
             }
         }
-        subscriptions.absent(
-                filter,
-                (topic, partition) -> {
-                    if (!mayHold(before, topic)) {
-                        places.beginWhenLed(partition);
-                        from.put(partition, StoredSession.UNSETTLED);
-                    }
-                });
+        places.began(from);
+        if (saveAll) {
+            saver.save(true);
+        }
         return from;
-    }
-
-    private static boolean mayHold(List<AddressFilter> filters, Topic topic) {
-        for (AddressFilter filter : filters) {
-            if (Feeds.mayHold(topic, filter)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** After a crash it would not be read again: nobody wants it from the log any more. */
@@ -195,7 +222,7 @@ final class Subscribing {
         for (AddressFilter filter : filters) {
             boolean there = filter.shared() ? shared.leave(filter) : subscriptions.remove(filter);
             existed.add(there);
-            changes(filter);
+            noted.remove(filter);
             retained.unsubscribed(filter);
             if (there) {
                 removed.add(filter);

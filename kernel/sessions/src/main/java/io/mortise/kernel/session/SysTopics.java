@@ -5,9 +5,11 @@ package io.mortise.kernel.session;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.delivery.LoopContexts;
+import io.mortise.kernel.delivery.LoopTurn;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.PublishRules;
 import io.mortise.kernel.delivery.SingleMessage;
+import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Address;
@@ -19,7 +21,6 @@ import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -33,7 +34,7 @@ public final class SysTopics {
 
     private final LoopContexts contexts;
     private final Clock clock;
-    private final RetainedTrie trie = new RetainedTrie();
+    private final RetainedIndex index = new RetainedIndex();
     private long published;
 
     SysTopics(LoopContexts contexts, Clock clock) {
@@ -52,7 +53,8 @@ public final class SysTopics {
         ByteBuf payload = Unpooled.wrappedBuffer(text.getBytes(UTF_8));
         var message = new Message(Address.of(address), payload, List.of(), (byte) 0, true, -1);
         ByteBuf single = SingleMessage.encode(message, now);
-        trie.put(address, new RetainedMessage(NO_LOG, 0, published++, now, single));
+        String key = StateLog.key(TenantId.DEFAULT, address);
+        index.put(RetainedMessage.of(key, NO_LOG, 0, published++, now, single));
         contexts.deliverUnstored(TenantId.DEFAULT, single);
     }
 
@@ -65,10 +67,19 @@ public final class SysTopics {
     RetainedMessages beside(RetainedMessages stored) {
         return new RetainedMessages() {
             @Override
-            public List<RetainedMessage> matching(TenantId tenant, AddressFilter filter) {
+            public RetainedIndex.Page matching(
+                    TenantId tenant, AddressFilter filter, @Nullable String from) {
                 return ours(tenant, filter.text())
-                        ? match(filter)
-                        : stored.matching(tenant, filter);
+                        ? match(filter, from)
+                        : stored.matching(tenant, filter, from);
+            }
+
+            @Override
+            public void load(
+                    List<RetainedMessage> messages,
+                    LoopTurn turn,
+                    RetainedCache.Callback callback) {
+                stored.load(messages, turn, callback);
             }
 
             @Override
@@ -82,13 +93,11 @@ public final class SysTopics {
         return text.startsWith("$SYS/") && tenant.equals(TenantId.DEFAULT);
     }
 
-    private synchronized List<RetainedMessage> match(AddressFilter filter) {
-        List<RetainedMessage> found = new ArrayList<>();
-        trie.match(filter.segments(), found);
-        return found;
+    private synchronized RetainedIndex.Page match(AddressFilter filter, @Nullable String from) {
+        return index.match(TenantId.DEFAULT, filter, from, 0);
     }
 
     private synchronized @Nullable RetainedMessage get(String address) {
-        return trie.get(address);
+        return index.get(StateLog.key(TenantId.DEFAULT, address));
     }
 }

@@ -12,6 +12,7 @@ import io.mortise.kernel.delivery.RecordView;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Session.End;
+import io.netty.buffer.Unpooled;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,8 +92,11 @@ class RetainedStateTest {
         RecordView view = new RecordView();
         List<String> payloads = new ArrayList<>();
         for (RetainedMessage each :
-                world.registry.retained().matching(TenantId.DEFAULT, new AddressFilter("t/#"))) {
-            view.load(Objects.requireNonNull(each.single()), 0);
+                world.registry
+                        .retained()
+                        .matching(TenantId.DEFAULT, new AddressFilter("t/#"), null)
+                        .messages()) {
+            view.load(Unpooled.wrappedBuffer(Objects.requireNonNull(each.bytes)), 0);
             payloads.add(view.payload().toString(UTF_8));
         }
         return payloads;

@@ -127,6 +127,10 @@ public abstract class SessionModelSuite {
         private final Random random;
         private final boolean crashes;
         private final boolean failures;
+
+        /** Whether wildcard filters cover so many partitions that sessions use position tables. */
+        private final boolean wide;
+
         private final Map<String, Reader> readers = new LinkedHashMap<>();
         private final Map<String, Integer> published = new HashMap<>();
         private final Map<String, String> addresses = new HashMap<>();
@@ -152,6 +156,11 @@ public abstract class SessionModelSuite {
             this.random = new Random(seed + 1);
             this.crashes = crashes;
             this.failures = failures;
+            this.wide = seed % 3 == 1;
+            if (wide) {
+                world.storage.addTopic("wide", PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE + 1);
+                world.run(200);
+            }
             if (random.nextBoolean()) {
                 world.storage.addTopic("t", 1 + random.nextInt(3));
                 world.storage.addTopic("u", 1);
@@ -287,7 +296,7 @@ public abstract class SessionModelSuite {
 
         private void pass() {
             if (random.nextInt(8) == 0) {
-                world.run(1_200);
+                world.run(wide && count % 2 == 0 ? PositionTables.RENEW_MILLIS + 1_000 : 1_200);
             } else {
                 world.scheduler.advanceNanos(random.nextInt(4_000_000));
             }

@@ -10,6 +10,8 @@ import io.mortise.kernel.delivery.MemoryTopics;
 import io.mortise.kernel.delivery.SessionStorage;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
@@ -19,6 +21,7 @@ import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Subscription.RetainHandling;
 import io.mortise.spi.plugin.Metrics;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
@@ -39,6 +42,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -66,6 +70,9 @@ final class World {
 
     DeliveryServices services;
     SessionRegistry registry;
+
+    /** While set, the memory budget refuses new state. */
+    boolean memoryIsLow;
 
     World(long seed) {
         this(seed, (clock, scheduler, same) -> new MemoryTopics(scheduler));
@@ -95,7 +102,8 @@ final class World {
                 new Postings(storage.topics(), scheduler, postingsFiles, metrics, 2, 2_000);
         services =
                 new DeliveryServices(
-                        storage.topics(), new Rules(), clock, scheduler, buffers, postings);
+                                storage.topics(), new Rules(), clock, scheduler, buffers, postings)
+                        .with(new Memory());
         QueueRegistry queues = new QueueRegistry(services, metrics);
         SessionRegistry made =
                 new SessionRegistry(services, queues, random, metrics, storage.index());
@@ -151,6 +159,13 @@ final class World {
         return client;
     }
 
+    /** Makes reads of a topic go to its storage and take time, as they do after a restart. */
+    void evict(String topic) {
+        Objects.requireNonNull(topics.named(topic))
+                .partitions()
+                .forEach(partition -> partition.cold = true);
+    }
+
     /** Connects, and starts delivery. */
     Client connected(String id) {
         return connected(id, true, 0, 100);
@@ -188,6 +203,28 @@ final class World {
     static Subscription subscription(String filter, int qos) {
         return new Subscription(
                 new AddressFilter(filter), qos, false, false, RetainHandling.SEND, 0);
+    }
+
+    private final class Memory implements MemoryBudget {
+        @Override
+        public @Nullable Refusal admit(String what) {
+            return memoryIsLow ? new Refusal(Reason.QUOTA_EXCEEDED, what) : null;
+        }
+
+        @Override
+        public Reservation reserve(long bytes, Executor loop, Holder holder) {
+            return UNLIMITED.reserve(bytes, loop, holder);
+        }
+
+        @Override
+        public @Nullable Registration tryReserve(long bytes) {
+            return UNLIMITED.tryReserve(bytes);
+        }
+
+        @Override
+        public Registration charge(long bytes) {
+            return UNLIMITED.charge(bytes);
+        }
     }
 
     private final class Rules implements Security {

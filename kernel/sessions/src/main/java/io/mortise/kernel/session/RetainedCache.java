@@ -1,0 +1,134 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.session;
+
+import io.mortise.kernel.delivery.LoopTurn;
+import io.mortise.kernel.state.StateLog;
+import io.mortise.spi.Refusal;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Keeps the bytes of the retained messages that were published or read last, and reads the others
+ * from their log. Only a few loads run at a time, so memory does not grow with the number of
+ * subscribers. Any thread.
+ */
+final class RetainedCache {
+    static final long MAX_BYTES = 8 << 20;
+
+    private static final int MAX_CONCURRENT_LOADS = 8;
+    private static final int ENTRY_OVERHEAD_BYTES = 96;
+
+    /** Receives the result of a load, on the loop that asked. */
+    @FunctionalInterface
+    interface Callback {
+        /**
+         * @param bytes for the first messages, in their order; null for one whose copy is damaged,
+         *     or was replaced and removed. Shorter than the request if the log cannot be read now
+         */
+        void loaded(List<byte @Nullable []> bytes);
+    }
+
+    private final StateLog<RetainedMessage> log;
+
+    // Guarded by this.
+    private final ArrayDeque<RetainedMessage> oldestFirst = new ArrayDeque<>();
+    private final ArrayDeque<Load> waiting = new ArrayDeque<>();
+    private long usedBytes;
+    private int running;
+
+    RetainedCache(StateLog<RetainedMessage> log) {
+        this.log = log;
+    }
+
+    /** Keeps the bytes of a message whose copy is durable, until newer ones need the room. */
+    synchronized void add(RetainedMessage message, byte[] bytes) {
+        message.bytes = bytes;
+        oldestFirst.add(message);
+        usedBytes += message.sizeBytes() + ENTRY_OVERHEAD_BYTES;
+        while (usedBytes > MAX_BYTES) {
+            RetainedMessage evicted = oldestFirst.remove();
+            evicted.bytes = null;
+            usedBytes -= evicted.sizeBytes() + ENTRY_OVERHEAD_BYTES;
+        }
+    }
+
+    /** Reads messages one after the other. The callback is never called before this returns. */
+    void load(List<RetainedMessage> messages, LoopTurn turn, Callback callback) {
+        synchronized (this) {
+            waiting.add(new Load(messages, turn, callback));
+        }
+        startNext();
+    }
+
+    private synchronized void startNext() {
+        if (running < MAX_CONCURRENT_LOADS && !waiting.isEmpty()) {
+            running++;
+            log.services().scheduler().execute(waiting.remove()::readNext);
+        }
+    }
+
+    private synchronized void finished() {
+        running--;
+        startNext();
+    }
+
+    private final class Load {
+        private final List<RetainedMessage> messages;
+        private final LoopTurn turn;
+        private final Callback callback;
+        private final List<byte @Nullable []> results = new ArrayList<>();
+
+        Load(List<RetainedMessage> messages, LoopTurn turn, Callback callback) {
+            this.messages = messages;
+            this.turn = turn;
+            this.callback = callback;
+        }
+
+        void readNext() {
+            while (results.size() < messages.size()) {
+                RetainedMessage message = messages.get(results.size());
+                byte[] cached = message.bytes;
+                if (cached == null) {
+                    log.read(
+                            message.key,
+                            message.storedAt,
+                            (copy, failure) -> read(message, copy, failure));
+                    return;
+                }
+                results.add(cached);
+            }
+            complete();
+        }
+
+        private void read(
+                RetainedMessage message, byte @Nullable [] copy, @Nullable Refusal failure) {
+            if (failure != null) {
+                complete();
+                return;
+            }
+            byte[] bytes = copy == null ? null : message.bytesOf(copy);
+            if (bytes != null && message.bytes == null) {
+                add(message, bytes);
+            }
+            results.add(bytes);
+            readNext();
+        }
+
+        /** The next load starts when the loop has taken this one's bytes. */
+        private void complete() {
+            Runnable handOver =
+                    () -> {
+                        finished();
+                        callback.loaded(results);
+                    };
+            if (!turn.execute(handOver)) {
+                finished();
+            }
+        }
+    }
+}

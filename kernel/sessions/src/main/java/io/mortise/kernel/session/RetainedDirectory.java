@@ -1,0 +1,138 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.session;
+
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.LoopTurn;
+import io.mortise.kernel.delivery.SingleMessage;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Message;
+import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+
+/** Lists, shows and deletes retained messages for the administration. The methods may block. */
+public final class RetainedDirectory {
+    private final RetainedStore store;
+    private final DeliveryServices services;
+    private final LoopTurn turn;
+
+    /**
+     * @param background runs one task after the other
+     */
+    RetainedDirectory(RetainedStore store, DeliveryServices services, Executor background) {
+        this.store = store;
+        this.services = services;
+        this.turn = new LoopTurn(background, services.buffers());
+    }
+
+    /**
+     * A retained message.
+     *
+     * @param message its payload is on the heap and need not be released
+     * @param timestampMillis when it was published, in milliseconds since 1970
+     */
+    public record Retained(Message message, long timestampMillis) {}
+
+    /**
+     * Returns addresses that retain a message, ordered by their levels.
+     *
+     * @param after the last address of the page before; null for the first page
+     * @param visible decides which addresses are listed
+     */
+    public List<String> addresses(
+            TenantId tenant,
+            AddressFilter filter,
+            @Nullable String after,
+            Predicate<String> visible,
+            int max) {
+        List<String> addresses = new ArrayList<>();
+        String from = after == null ? null : RetainedIndex.after(tenant, after);
+        do {
+            RetainedIndex.Page page = store.matching(tenant, filter, from);
+            page.messages().stream()
+                    .map(RetainedMessage::address)
+                    .filter(visible)
+                    .limit(max - addresses.size())
+                    .forEach(addresses::add);
+            from = page.next();
+        } while (from != null && addresses.size() < max);
+        return addresses;
+    }
+
+    /**
+     * Returns the message that an address retains, also an expired one, or null.
+     *
+     * @throws RefusedException if the message cannot be read now
+     */
+    public @Nullable Retained find(TenantId tenant, String address) {
+        RetainedMessage retained = store.at(tenant, address);
+        if (retained == null || retained.cleared()) {
+            return null;
+        }
+        var loaded = new CompletableFuture<List<byte @Nullable []>>();
+        store.load(
+                List.of(retained),
+                new LoopTurn(Runnable::run, services.buffers()),
+                loaded::complete);
+        if (loaded.join().isEmpty()) {
+            throw new RefusedException(
+                    Reason.STORAGE_UNAVAILABLE,
+                    "the retained message of '" + address + "' cannot be read now; try again");
+        }
+        byte[] bytes = loaded.join().getFirst();
+        return bytes == null
+                ? null
+                : new Retained(
+                        SingleMessage.decode(Unpooled.wrappedBuffer(bytes), retained.atMillis()),
+                        retained.atMillis());
+    }
+
+    /**
+     * Deletes the messages that a filter matches, and returns their number when that is durable.
+     * Subscribers are not told, and the topics keep their records.
+     *
+     * @param allowed decides which addresses are deleted
+     * @throws RefusedException if a deletion cannot be stored; earlier ones remain
+     */
+    public long delete(TenantId tenant, AddressFilter filter, Predicate<String> allowed) {
+        long deleted = 0;
+        String from = null;
+        do {
+            RetainedIndex.Page page = store.matching(tenant, filter, from);
+            List<RetainedMessage> messages =
+                    page.messages().stream().filter(it -> allowed.test(it.address())).toList();
+            delete(messages);
+            deleted += messages.size();
+            from = page.next();
+        } while (from != null);
+        return deleted;
+    }
+
+    private void delete(List<RetainedMessage> messages) {
+        var outcome = new CompletableFuture<@Nullable Refusal>();
+        turn.loop()
+                .execute(
+                        () -> {
+                            var all =
+                                    new Confirmations(
+                                            turn.loop(), messages.size(), outcome::complete);
+                            messages.forEach(
+                                    message -> store.delete(turn, message, all::completed));
+                        });
+        Refusal refusal = outcome.join();
+        if (refusal != null) {
+            throw new RefusedException(refusal);
+        }
+    }
+}

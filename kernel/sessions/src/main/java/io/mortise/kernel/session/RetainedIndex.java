@@ -1,0 +1,153 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.session;
+
+import io.mortise.kernel.delivery.Feeds;
+import io.mortise.kernel.state.StateLog;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.AddressFilter;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Retained messages sorted by tenant and the levels of their addresses, so that a search can stop
+ * and continue later without holding anything. Guarded by its owner.
+ */
+final class RetainedIndex {
+    private static final int MAX_PAGE_SIZE = 256;
+
+    /** Bounds the time for one page, also if few entries match. */
+    private static final int MAX_STEPS = 1024;
+
+    /** Appended to a key, sorts after all keys with further levels. No address contains it. */
+    private static final char AFTER_SUBTREE = '\0';
+
+    private final TreeMap<String, RetainedMessage> entries = new TreeMap<>(RetainedIndex::compare);
+
+    /**
+     * Some of the messages that a filter matches.
+     *
+     * @param next where the search continues; null if there are no more
+     * @param sequence the highest {@link RetainedMessage#sequence} at the time of the search
+     */
+    record Page(List<RetainedMessage> messages, @Nullable String next, long sequence) {}
+
+    /** Orders by levels: a separator sorts before all other characters. */
+    private static int compare(String a, String b) {
+        int common = Math.min(a.length(), b.length());
+        for (int i = 0; i < common; i++) {
+            char x = a.charAt(i);
+            char y = b.charAt(i);
+            if (x != y) {
+                return x == '/' ? -1 : y == '/' ? 1 : x - y;
+            }
+        }
+        return a.length() - b.length();
+    }
+
+    /**
+     * Adds an entry, unless its address has a later one.
+     *
+     * @return the same entry that was already there, or else {@code next}
+     */
+    RetainedMessage put(RetainedMessage next) {
+        RetainedMessage known = entries.putIfAbsent(next.key, next);
+        if (known == null) {
+            return next;
+        }
+        if (known.sameAs(next)) {
+            return known;
+        }
+        next.key = known.key;
+        if (!next.olderThan(known)) {
+            entries.put(next.key, next);
+        }
+        return next;
+    }
+
+    @Nullable RetainedMessage get(String key) {
+        return entries.get(key);
+    }
+
+    void remove(String key) {
+        entries.remove(key);
+    }
+
+    /** Returns where a search continues that has seen an address. */
+    static String after(TenantId tenant, String address) {
+        return StateLog.key(tenant, address) + '/';
+    }
+
+    /**
+     * @param from {@link Page#next} of the page before; null for the first page
+     */
+    Page match(TenantId tenant, AddressFilter filter, @Nullable String from, long sequence) {
+        String[] levels = StateLog.key(tenant, filter.text()).split("/", -1);
+        List<RetainedMessage> found = new ArrayList<>();
+        Iterator<RetainedMessage> candidates = from(from == null ? literalPrefix(levels) : from);
+        for (int steps = 0; candidates.hasNext(); steps++) {
+            RetainedMessage candidate = candidates.next();
+            String next = nextPossibleMatch(levels, candidate.key);
+            if (next == null) {
+                break;
+            } else if (steps == MAX_STEPS || found.size() == MAX_PAGE_SIZE) {
+                return new Page(found, next, sequence);
+            } else if (!next.equals(candidate.key)) {
+                candidates = from(next);
+            } else if (!candidate.cleared()) {
+                found.add(candidate);
+            }
+        }
+        return new Page(found, null, sequence);
+    }
+
+    private Iterator<RetainedMessage> from(String key) {
+        return entries.tailMap(key, true).values().iterator();
+    }
+
+    private static String literalPrefix(String[] levels) {
+        int literals = 0;
+        while (literals < levels.length && !Feeds.wildcard(levels[literals])) {
+            literals++;
+        }
+        return String.join("/", Arrays.asList(levels).subList(0, literals));
+    }
+
+    /**
+     * Returns {@code key} if it matches, else a later key before which nothing matches, or null if
+     * no later key does.
+     */
+    private static @Nullable String nextPossibleMatch(String[] levels, String key) {
+        int start = 0;
+        int lastWildcardEnd = -1;
+        for (String level : levels) {
+            if (level.equals("#")) {
+                return key;
+            }
+            if (start > key.length()) {
+                return key + '/';
+            }
+            int slash = key.indexOf('/', start);
+            int end = slash < 0 ? key.length() : slash;
+            if (level.equals("+")) {
+                lastWildcardEnd = end;
+            } else if (end - start != level.length() || !key.startsWith(level, start)) {
+                return key.substring(start, end).compareTo(level) < 0
+                        ? key.substring(0, start) + level
+                        : afterSubtree(key, lastWildcardEnd);
+            }
+            start = end + 1;
+        }
+        return start > key.length() ? key : afterSubtree(key, lastWildcardEnd);
+    }
+
+    private static @Nullable String afterSubtree(String key, int levelEnd) {
+        return levelEnd < 0 ? null : key.substring(0, levelEnd) + AFTER_SUBTREE;
+    }
+}

@@ -1,0 +1,145 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.delivery.Feeds;
+import io.mortise.kernel.delivery.LogPosition;
+import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.PendingMessages;
+import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.routing.FilterText;
+import io.mortise.kernel.session.StoredSession.Outbound;
+import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Subscription;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.Security;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A copy of what decides which messages wait for a session, so that they can be counted without
+ * holding a lock or the session's loop. Shared subscriptions are not counted: their messages wait
+ * in the group's queue.
+ */
+final class SessionBacklog {
+    private final Principal principal;
+    private final String host;
+    private final byte[] clientId;
+    private final List<Subscription> subscriptions;
+    private final SavedPositions positions;
+
+    /** Messages after the positions that were sent already. Null for a connected session. */
+    private final @Nullable ResumedState stored;
+
+    private final Set<TopicId> inFlight = new HashSet<>();
+
+    /** The caller holds the lock of the session's shard. */
+    SessionBacklog(String clientId, StoredSession session) {
+        this.principal = session.principal;
+        this.host = session.host;
+        this.clientId = clientId.getBytes(UTF_8);
+        this.stored = ResumedState.of(session, session.expirySeconds);
+        this.subscriptions = stored.subscriptions();
+        this.positions = stored.positions();
+        for (Outbound sent : session.outbound.values()) {
+            addInFlight(sent.state(), sent.partition());
+        }
+    }
+
+    /** Called on the session's loop. */
+    SessionBacklog(OnlineSession session) {
+        this.principal = session.principal();
+        this.host = session.host();
+        this.clientId = session.clientId();
+        this.stored = null;
+        this.subscriptions = session.subscriptions().all();
+        this.positions = new SavedPositions(PositionTable.NONE.id(), session.positionsBehind());
+        session.inFlight().each((_, state, _, partition, _) -> addInFlight(state, partition));
+    }
+
+    private void addInFlight(byte state, @Nullable PartitionKey partition) {
+        if (partition != null && state != InFlight.RECEIVED) {
+            inFlight.add(partition.topic());
+        }
+    }
+
+    long tableId() {
+        return positions.tableId();
+    }
+
+    boolean subscribesTo(Topic topic) {
+        return subscriptions.stream().anyMatch(it -> Feeds.mayHold(topic, it.filter()));
+    }
+
+    /** Returns true if a message of the topic was sent and is not acknowledged. */
+    boolean hasInFlight(Topic topic) {
+        return inFlight.contains(topic.id());
+    }
+
+    /**
+     * Counts the messages of a topic that are still to be sent. May block.
+     *
+     * @param table the one with {@link #tableId}
+     * @param max the count at which the search may stop
+     */
+    long count(
+            Topic topic,
+            PositionTable table,
+            PendingMessages pending,
+            Security security,
+            long max) {
+        List<Subscription> here =
+                subscriptions.stream().filter(it -> Feeds.mayHold(topic, it.filter())).toList();
+        List<AddressFilter> filters = here.stream().map(Subscription::filter).toList();
+        long count = 0;
+        for (int i = 0; i < topic.partitionCount() && !here.isEmpty() && count < max; i++) {
+            PartitionKey key = new PartitionKey(topic.id(), i);
+            Partition partition = topic.partition(i);
+            LogPosition from = positions.in(key, table);
+            if (from == null && stored != null) {
+                from = LogPosition.at(0);
+            }
+            if (partition != null && from != null && from.offset() != StoredSession.UNSETTLED) {
+                count +=
+                        pending.count(
+                                partition,
+                                from,
+                                filters,
+                                record -> waits(key, record, here, security),
+                                max - count);
+            }
+        }
+        return count;
+    }
+
+    private boolean waits(
+            PartitionKey partition, RecordView record, List<Subscription> here, Security security) {
+        // A disconnected session does not get the QoS 0 messages that it missed.
+        boolean skipped =
+                stored != null
+                        && (record.publishedQos() == 0
+                                || stored.finished(partition).contains(record.offset()));
+        String address = record.address().toString();
+        return !skipped
+                && !record.expired()
+                && here.stream().anyMatch(it -> wants(it, record, address))
+                && security.allowed(principal, host, Operation.READ, ResourceType.TOPIC, address);
+    }
+
+    private boolean wants(Subscription subscription, RecordView record, String address) {
+        return (stored == null || subscription.maximumQos() > 0)
+                && !(subscription.noLocal() && record.publishedBy(clientId))
+                && FilterText.matches(subscription.filter().text(), address);
+    }
+}

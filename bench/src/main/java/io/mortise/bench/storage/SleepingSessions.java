@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.bench.storage;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
 import io.mortise.bench.Options;
 import io.mortise.bench.Usage;
 import io.mortise.kernel.broker.EmbeddedBroker;
@@ -26,32 +29,32 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Very many persistent sessions that sleep, each with two subscriptions over a topic of four
- * partitions: heap of each, and what a start reads of their log.
+ * Very many persistent sessions that sleep: the heap of each, and what a start reads of their log.
+ * Each has two subscriptions in one topic of four partitions, or one wildcard over many such topics.
  */
 public final class SleepingSessions {
     private static final int AT_ONCE = 2_000;
 
     private final Path root;
     private final int count;
+private final int topics;
 
     private SleepingSessions(Options options) {
         root = Path.of(options.text("dir"));
         count = options.number("sessions", 100_000);
+topics = options.number("topics", 1);
     }
 
-    /** Options dir, sessions. */
+    /** Options dir, sessions, topics. */
     public static void main(String[] arguments) throws Exception {
         var bench = new SleepingSessions(new Options(arguments));
         System.out.printf(
-                "%-34s %12s %12s %12s %12s%n",
+                "%-34s %12s %12s %12s%n",
                 bench.count + " sessions asleep",
                 "heap_B/each",
                 "start_ms",
-                "replayed",
-                "again_B/each");
-        bench.measure("memory");
-        bench.measure("rocksdb");
+                "replayed");
+        bench.measure("rocksdb"); bench.measure("memory");
         System.exit(0);
     }
 
@@ -66,9 +69,9 @@ public final class SleepingSessions {
         Usage.delete(root);
         long heapEach;
         try (var broker = start(index)) {
-            var spec = new TopicSpec(TenantId.DEFAULT, "fleet", 4, Map.of(), false);
-            broker.broker().topics().create(spec).toCompletableFuture().join();
-            cycle(broker, 0, 10);
+            IntStream.range(0, topics).mapToObj(i -> new TopicSpec(TenantId.DEFAULT, i == 0 ? "fleet" : "site" + i, 4, Map.of(), false))
+.map(spec -> broker.broker().topics().create(spec).toCompletableFuture()).toList().forEach(CompletableFuture::join);
+cycle(broker, 0, 10);
             long before = heapBytes();
             cycle(broker, 10, count);
             awaitAsleep(broker, index);
@@ -84,12 +87,14 @@ public final class SleepingSessions {
     }
 
     /** Each connects, subscribes and goes. */
-    private static void cycle(EmbeddedBroker broker, int from, int to) throws Exception {
+    private void cycle(EmbeddedBroker broker, int from, int to) throws Exception {
         var permits = new Semaphore(AT_ONCE);
         try (var loop = Executors.newSingleThreadExecutor()) {
             for (int i = from; i < to; i++) {
                 permits.acquire();
-                new Sleeper("device-" + i, loop, permits).open(broker);
+                String id = "device-" + i;
+List<String> filters = topics == 1 ? List.of("fleet/" + id + "/#", "fleet/all") : List.of("+/" + id + "/#");
+new Sleeper(id, filters, loop, permits).open(broker);
             }
             permits.acquire(AT_ONCE);
         }
@@ -123,7 +128,7 @@ public final class SleepingSessions {
     }
 
     /** A client that wants nothing but to have been there. */
-    private record Sleeper(String id, Executor loop, Semaphore permits) implements Receiver {
+    private record Sleeper(String id, List<String> filters, Executor loop, Semaphore permits) implements Receiver {
         void open(EmbeddedBroker broker) {
             broker.broker()
                     .sessions()
@@ -147,7 +152,7 @@ public final class SleepingSessions {
             }
             session.start();
             session.subscribe(
-                    List.of(filter("fleet/" + id + "/#"), filter("fleet/all")),
+                    filters.stream().map(Sleeper::filter).toList(),
                     refusals -> gone(session));
         }
 

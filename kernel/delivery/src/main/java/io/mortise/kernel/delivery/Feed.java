@@ -3,6 +3,9 @@
 
 package io.mortise.kernel.delivery;
 
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 import io.mortise.kernel.delivery.BatchWalk.Verdict;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.spi.Registration;
@@ -61,6 +64,8 @@ public final class Feed implements Runnable, LogCursor.Reader {
     private boolean scheduled;
     private boolean closed;
 
+private volatile @Nullable Consumer<PartitionKey> onNextAdvance;
+
     Feed(DeliveryLoop owner, Topic topic, Partition partition, long from) {
         this.owner = owner;
         this.topic = topic;
@@ -71,7 +76,7 @@ public final class Feed implements Runnable, LogCursor.Reader {
         this.cuts = new CutWatch(partition);
         this.order = new CommitOrder(LogPosition.at(from));
         this.sequenced = from;
-        this.advances = partition.onAdvance(owner.sees(), owner.turn().loop(), moved -> advanced());
+        this.advances = partition.onAdvance(owner.sees(), this::wake, moved -> advanced());
         schedule();
     }
 
@@ -150,7 +155,23 @@ public final class Feed implements Runnable, LogCursor.Reader {
         advances.close();
     }
 
-    private void advanced() {
+    /**
+ * Has a listener told of the next advance of the log, in place of an earlier listener. It is called
+ * on the thread that advances the log, before the feed runs, and may be called more than once.
+ */
+public void onNextAdvance(Consumer<PartitionKey> listener) { onNextAdvance = listener; }
+
+private void wake(Runnable task) {
+reportAdvance();
+owner.turn().loop().execute(task);
+}
+
+private void reportAdvance() {
+Consumer<PartitionKey> listener = onNextAdvance;
+if (listener != null) { onNextAdvance = null; listener.accept(key); }
+}
+
+private void advanced() {
         if (!scheduled && !cursor.reading() && !closed) {
             run();
         }
@@ -171,6 +192,7 @@ public final class Feed implements Runnable, LogCursor.Reader {
     @Override
     public void run() {
         scheduled = false;
+reportAdvance();
         if (cursor.reading() || closed) {
             return;
         }

@@ -28,7 +28,7 @@ import java.util.Map;
 public final class Feeds implements Topics.TopicListener {
     private static final long RETRY_NANOS = 50_000_000L;
 
-    private static final Feed[] NO_FEEDS = {};
+    
 
     private final DeliveryLoop owner;
     private final Topics topics;
@@ -37,6 +37,8 @@ public final class Feeds implements Topics.TopicListener {
     private @Nullable Registration changes;
     private int wildcards;
     private int filters;
+private int partitionCount;
+private int version;
 
     /** The feeds of one topic; null where its partition is not led. */
     private static final class TopicFeeds {
@@ -168,7 +170,9 @@ public final class Feeds implements Topics.TopicListener {
         }
     }
 
-    private static void close(TopicFeeds of) {
+    private void close(TopicFeeds of) {
+partitionCount -= of.feeds.length;
+version++;
         for (Feed feed : of.feeds) {
             if (feed != null) {
                 feed.close();
@@ -201,6 +205,8 @@ public final class Feeds implements Topics.TopicListener {
         int before = of.feeds.length;
         int count = Math.max(before, of.topic.partitionCount());
         if (count > before) {
+partitionCount += count - before;
+version++;
             of.feeds = Arrays.copyOf(of.feeds, count);
             of.absent = Arrays.copyOf(of.absent, count);
         }
@@ -220,6 +226,7 @@ public final class Feeds implements Topics.TopicListener {
         boolean waitedFor = late || of.absent[index];
         of.feeds[index] = feed;
         of.absent[index] = feed == null;
+version += feed == null ? 0 : 1;
         if (feed != null && waitedFor) {
             owner.opened(feed);
         }
@@ -302,15 +309,25 @@ public final class Feeds implements Topics.TopicListener {
         }
     }
 
-    /**
-     * Returns the feeds of a topic by partition index; borrowed. An element is null while its
-     * partition has no leader, and the array is shorter than the topic until this loop has been
-     * told of a new topic or partition.
-     */
-    public @Nullable Feed[] of(Topic topic) {
-        TopicFeeds of = byTopic.get(topic.id());
-        return of == null ? NO_FEEDS : of.feeds;
-    }
+    /** Returns the feed of a partition, or null if there is none yet. */
+public @Nullable Feed of(PartitionKey partition) {
+return isKnown(partition) ? byTopic.get(partition.topic()).feeds[partition.index()] : null;
+}
+
+/**
+ * Returns true if this loop has been told of a partition. If it has no feed all the same, it has no
+ * leader.
+ */
+public boolean isKnown(PartitionKey partition) {
+TopicFeeds of = byTopic.get(partition.topic());
+return of != null && partition.index() < of.feeds.length;
+}
+
+/** Returns how many partitions are {@linkplain #isKnown known}. */
+public int partitionCount() { return partitionCount; }
+
+/** Returns a number that changes when a partition becomes known, or a feed opens or closes. */
+public int version() { return version; }
 
     /** The open feeds. */
     public List<Feed> all() {

@@ -114,8 +114,7 @@ final class OnlineSession
                         saver,
                         retained,
                         journal,
-                        host.unsettled(),
-                        resumed.subscriptions());
+                        host, resumed.subscriptions());
 
         this.counted = host.gauges().connected();
     }
@@ -272,7 +271,7 @@ final class OnlineSession
             }
         }
         countSubscriptions();
-        places.takeUp();
+        places.takeUp(host.tables().newest(tenant()));
         redelivery.takeUp(resumed);
         goOn();
     }

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.session;
 
+import io.mortise.spi.broker.AddressFilter;
+import io.mortise.kernel.delivery.DeliveryLoop;
+
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
@@ -104,7 +107,9 @@ final class PositionSaver {
         }
     }
 
-    /** The connection has ended before it took anything up. */
+    
+
+/** The connection has ended before it took anything up. */
     void notStarted() {
         journal.note(SessionEvents.disconnected(clock.wallMillis(), false));
     }
@@ -122,11 +127,19 @@ final class PositionSaver {
     }
 
     private SavedPositions capture(Map<PartitionKey, LogPosition> limits, boolean lasting) {
-        List<Topic> topics = session.subscriptions().topics();
-        boolean wide = SessionSubscriptions.partitionCount(topics) > MAX_PARTITIONS_WITHOUT_TABLE;
-        PositionTable table = wide ? tables.newest(session.tenant()) : PositionTable.NONE;
-        Capture capture = new Capture(table, limits);
-        topics.forEach(capture::add);
+        PositionTable newest = tables.newest(session.tenant());
+boolean wide = session.subscriptions().coversManyTopics();
+Set<PartitionKey> partitions;
+if (wide) {
+partitions = places.possiblyDifferentFrom(newest);
+partitions.addAll(limits.keySet());
+} else {
+partitions = session.subscriptions().partitions();
+wide = partitions.size() > MAX_PARTITIONS_WITHOUT_TABLE;
+}
+PositionTable table = wide ? newest : PositionTable.NONE;
+Capture capture = new Capture(table, limits);
+partitions.forEach(capture::add);
         matched = table.id() == PositionTable.NONE.id() ? null : capture.savedEarly;
         if (wide && capture.tableIsBehind) {
             tables.outdated(session.tenant(), table, capture.aheadOfTable, lasting);
@@ -157,20 +170,18 @@ final class PositionSaver {
             this.recent = clock.wallMillis() - table.id() < MAX_REWIND_MILLIS;
         }
 
-        void add(Topic topic) {
-            PositionTable.Offsets shared = table.offsets(topic.id());
-            @Nullable Feed[] feeds = session.context().delivery.feeds().of(topic);
-            for (int i = 0, count = topic.partitionCount(); i < count; i++) {
-                Feed feed = i < feeds.length ? feeds[i] : null;
-                if (feed == null) {
-                    keep(new PartitionKey(topic.id(), i), shared.of(i));
-                } else {
-                    add(feed, shared.of(i));
-                }
-            }
-        }
+        void add(PartitionKey partition) {
+long shared = table.offsets(partition.topic()).of(partition.index());
+DeliveryLoop delivery = session.context().delivery;
+Feed feed = delivery.feeds().of(partition);
+if (feed != null) {
+add(feed, shared);
+} else if (delivery.services().topics().find(partition.topic()) != null) {
+keep(partition, shared);
+}
+}
 
-        /** The session has not read this partition since it connected. */
+/** The session has not read this partition since it connected. */
         private void keep(PartitionKey partition, long shared) {
             LogPosition saved = places.saved().explicit().get(partition);
             if (saved != null || shared != PositionTable.UNKNOWN) {

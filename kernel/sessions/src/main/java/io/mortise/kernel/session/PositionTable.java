@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.PartitionKey;
+import java.util.Set;
+
 import io.mortise.kernel.record.Varint;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
@@ -83,7 +86,18 @@ final class PositionTable {
         return topics.getOrDefault(topic, NO_OFFSETS);
     }
 
-    ByteBuf encode() {
+    /** Adds the partitions of this table for which another one has a different offset, or none. */
+void addDifferences(PositionTable other, Set<PartitionKey> partitions) {
+if (other.id == id) { return; }
+topics.forEach((topic, offsets) -> {
+Offsets others = other.offsets(topic);
+for (int i = 0; i < offsets.byPartition.length; i++) {
+if (offsets.of(i) != others.of(i)) { partitions.add(new PartitionKey(topic, i)); }
+}
+});
+}
+
+ByteBuf encode() {
         ByteBuf out = Unpooled.buffer();
         Varint.writeLong(out, topics.size());
         topics.forEach(

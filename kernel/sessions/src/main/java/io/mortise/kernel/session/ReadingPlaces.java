@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.session;
 
+import java.util.Set;
+
 import io.mortise.kernel.delivery.CatchUpReader;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
@@ -81,25 +83,39 @@ final class ReadingPlaces {
     // Taking up.
 
     /** Goes on in every partition where the session was. */
-    void takeUp() {
-        PositionTable table = resumed.takeTable();
-        for (Topic topic : subscriptions.topics()) {
-            @Nullable Feed[] feeds = session.context().delivery.feeds().of(topic);
-            for (int i = 0, count = topic.partitionCount(); i < count; i++) {
-                Feed feed = i < feeds.length ? feeds[i] : null;
-                PartitionKey partition =
-                        feed == null ? new PartitionKey(topic.id(), i) : feed.key();
-                LogPosition position = saved.in(partition, table);
-                if (feed != null) {
-                    resume(feed, place(feed, position));
-                } else if (position != null) {
-                    saved.explicit().put(partition, position);
-                }
-            }
-        }
-    }
+    void takeUp(PositionTable newest) {
+PositionTable table = resumed.takeTable();
+Set<PartitionKey> partitions;
+if (subscriptions.coversManyTopics()) {
+partitions = possiblyDifferentFrom(newest);
+newest.addDifferences(table, partitions);
+} else {
+partitions = subscriptions.partitions();
+}
+for (PartitionKey partition : partitions) {
+Feed feed = session.context().delivery.feeds().of(partition);
+LogPosition position = saved.in(partition, table);
+if (feed != null) {
+resume(feed, place(feed, position));
+} else if (position != null) {
+saved.explicit().put(partition, position);
+}
+}
+}
 
-    private void resume(Feed feed, LogPosition place) {
+/**
+ * Returns the partitions in which a session that {@linkplain SessionSubscriptions#coversManyTopics
+ * covers many topics} may not be at the offset of a table.
+ */
+Set<PartitionKey> possiblyDifferentFrom(PositionTable table) {
+Set<PartitionKey> partitions = ChangedPartitions.of(session.context().delivery).since(table);
+partitions.addAll(saved.explicit().keySet());
+partitions.addAll(resumed.partitionsWithFinished());
+readers.forEach(reader -> partitions.add(reader.feed().key()));
+return partitions;
+}
+
+private void resume(Feed feed, LogPosition place) {
         boolean live =
                 place.offset() == feed.partition().logEndOffset()
                         && place.equals(feed.position())

@@ -118,7 +118,9 @@ final class ResumedState {
         return finished.getOrDefault(partition, Set.of());
     }
 
-    /** In flight, in the order of sending. */
+    Set<PartitionKey> partitionsWithFinished() { return finished.keySet(); }
+
+/** In flight, in the order of sending. */
     Map<Integer, Outbound> outbound() {
         return outbound;
     }

@@ -3,6 +3,9 @@
 
 package io.mortise.kernel.session;
 
+import java.util.LinkedHashSet;
+import io.mortise.kernel.delivery.PartitionKey;
+
 import io.mortise.kernel.delivery.Bound;
 import io.mortise.kernel.delivery.ClientSubscriber;
 import io.mortise.kernel.delivery.DeliveryLoop;
@@ -114,60 +117,53 @@ final class SessionSubscriptions {
         return topic.name().equals(TopicNames.CATCH_ALL);
     }
 
-    /** Returns the topics whose records may match a subscription. */
-    List<Topic> topics() {
-        return select(wildcards > 0, firstLevels.keySet(), this::mayHold);
-    }
+    /** Returns true if a filter may match in every topic, and there are many partitions. */
+boolean coversManyTopics() {
+return wildcards > 0 && delivery.feeds().partitionCount() > PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE;
+}
 
-    /** Returns the topics that may match a filter which was just added, and no other filter. */
-    List<Topic> topicsAddedBy(AddressFilter filter) {
-        String first = Feeds.firstLevel(filter);
-        if (Feeds.wildcard(first)) {
-            return wildcards > 1
-                    ? List.of()
-                    : select(
-                            true,
-                            Set.of(),
-                            topic ->
-                                    isCatchAll(topic)
-                                            ? firstLevels.isEmpty()
-                                            : !firstLevels.containsKey(topic.name()));
-        }
-        return wildcards > 0 || firstLevels.getOrDefault(first, 0) != 1
-                ? List.of()
-                : select(
-                        false,
-                        Set.of(first),
-                        topic -> !isCatchAll(topic) || firstLevels.size() == 1);
-    }
+/** Returns the partitions whose records may match a subscription. */
+Set<PartitionKey> partitions() { return partitions(wildcards > 0, firstLevels.keySet()); }
 
-    /** Selects among all topics, or among the named ones and the catch-all. */
-    private List<Topic> select(boolean all, Set<String> names, Predicate<Topic> wanted) {
-        Topics topics = delivery.services().topics();
-        List<Topic> selected = new ArrayList<>();
-        if (all) {
-            selected.addAll(topics.all(delivery.tenant()));
-        } else {
-            for (String name : names) {
-                selected.add(topics.find(delivery.tenant(), name));
-            }
-            if (!names.contains(TopicNames.CATCH_ALL)) {
-                selected.add(topics.find(delivery.tenant(), TopicNames.CATCH_ALL));
-            }
-        }
-        selected.removeIf(topic -> topic == null || topic.internal() || !wanted.test(topic));
-        return selected;
-    }
+/** Returns the partitions whose records may match a filter. */
+Set<PartitionKey> partitions(AddressFilter filter) {
+String first = Feeds.firstLevel(filter);
+return partitions(Feeds.wildcard(first), first.startsWith("$") ? Set.of() : Set.of(first));
+}
 
-    static int partitionCount(List<Topic> topics) {
-        int count = 0;
-        for (Topic topic : topics) {
-            count += topic.partitionCount();
-        }
-        return count;
-    }
+/** Returns the partitions of all topics, or of the named ones and the catch-all. */
+private Set<PartitionKey> partitions(boolean all, Set<String> names) {
+Topics topics = delivery.services().topics();
+Set<PartitionKey> partitions = new LinkedHashSet<>();
+if (all) {
+topics.all(delivery.tenant()).forEach(topic -> add(topic, partitions));
+} else if (!names.isEmpty()) {
+names.forEach(name -> add(topics.find(delivery.tenant(), name), partitions));
+add(topics.find(delivery.tenant(), TopicNames.CATCH_ALL), partitions);
+}
+return partitions;
+}
 
-    /** The subscriptions now, in no order. */
+private static void add(@Nullable Topic topic, Set<PartitionKey> partitions) {
+int count = topic == null || topic.internal() ? 0 : topic.partitionCount();
+for (int i = 0; i < count; i++) { partitions.add(new PartitionKey(topic.id(), i)); }
+}
+
+/** Returns true if an older filter than the one just added begins with a wildcard. */
+boolean hadWildcardBefore(AddressFilter added) {
+return wildcards > (Feeds.wildcard(Feeds.firstLevel(added)) ? 1 : 0);
+}
+
+/** Returns true if an older filter than the one just added names a topic, or needs the catch-all. */
+boolean hadLiteralBefore(AddressFilter added, Topic topic) {
+String first = Feeds.firstLevel(added);
+if (isCatchAll(topic)) {
+return firstLevels.size() > (firstLevels.getOrDefault(first, 0) == 1 ? 1 : 0);
+}
+return firstLevels.getOrDefault(topic.name(), 0) > (first.equals(topic.name()) ? 1 : 0);
+}
+
+/** The subscriptions now, in no order. */
     List<Subscription> all() {
         return bounds.values().stream().map(Bound::subscription).filter(Objects::nonNull).toList();
     }

@@ -3,6 +3,9 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.DeliveryLoop;
+import java.util.Set;
+
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.delivery.PartitionKey;
@@ -38,6 +41,7 @@ final class Subscribing {
     private final RetainedDelivery retained;
     private final Journal journal;
     private final UnsettledPositions unsettled;
+private final PositionTables tables;
 
     /**
      * What an earlier connection noted and this one has left as it was. Asked for again, as clients
@@ -54,8 +58,7 @@ final class Subscribing {
             PositionSaver saver,
             RetainedDelivery retained,
             Journal journal,
-            UnsettledPositions unsettled,
-            List<Subscription> noted) {
+            SessionHost host, List<Subscription> noted) {
         this.session = session;
         this.subscriptions = subscriptions;
         this.shared = shared;
@@ -63,7 +66,8 @@ final class Subscribing {
         this.saver = saver;
         this.retained = retained;
         this.journal = journal;
-        this.unsettled = unsettled;
+        this.unsettled = host.unsettled();
+this.tables = host.tables();
         noted.forEach(subscription -> this.noted.put(subscription.filter(), subscription));
     }
 
@@ -175,24 +179,21 @@ final class Subscribing {
      * @return the offsets to save with the subscription
      */
     private Map<PartitionKey, Long> begin(AddressFilter filter) {
-        List<Topic> topics = subscriptions.topicsAddedBy(filter);
-        boolean saveAll =
-                journal.kept()
-                        && session.started()
-                        && SessionSubscriptions.partitionCount(topics)
-                                > PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE;
-        Map<PartitionKey, Long> from = new HashMap<>();
-        for (Topic topic : topics) {
-            @Nullable Feed[] feeds = session.context().delivery.feeds().of(topic);
-            for (int i = 0; i < feeds.length; i++) {
-                Feed feed = feeds[i];
-                long start = feed == null ? StoredSession.UNSETTLED : places.beginHere(feed);
-                if (journal.kept() && (feed == null || !saveAll)) {
-                    from.put(new PartitionKey(topic.id(), i), start);
-                }
-            }
-        }
-        places.began(from);
+        if (subscriptions.hadWildcardBefore(filter)) { return Map.of(); }
+DeliveryLoop delivery = session.context().delivery;
+boolean wide = subscriptions.coversManyTopics() && session.started();
+Set<PartitionKey> partitions = wide ? places.possiblyDifferentFrom(tables.newest(session.tenant())) : subscriptions.partitions(filter);
+boolean saveAll = journal.kept() && session.started() && (wide || partitions.size() > PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE);
+Map<PartitionKey, Long> from = new HashMap<>();
+for (PartitionKey partition : partitions) {
+Topic topic = delivery.services().topics().find(partition.topic());
+if (topic != null && delivery.feeds().isKnown(partition) && !subscriptions.hadLiteralBefore(filter, topic)) {
+Feed feed = delivery.feeds().of(partition);
+long start = feed == null ? StoredSession.UNSETTLED : places.beginHere(feed);
+if (journal.kept() && (feed == null || !saveAll)) { from.put(partition, start); }
+}
+}
+places.began(from);
         if (saveAll) {
             saver.save(true);
         }

@@ -40,7 +40,7 @@ final class LauncherTest {
         home = folder.resolve("a home with blanks");
         data = folder.resolve("data");
         Files.createDirectories(home.resolve("bin"));
-        for (String script : List.of("mortise", "find-jdk")) {
+        for (String script : List.of("mortise", "find-jdk", "heap-size")) {
             Path copy = Files.copy(SCRIPTS.resolve(script), home.resolve("bin").resolve(script));
             assertThat(copy.toFile().setExecutable(true)).isTrue();
         }
@@ -88,11 +88,20 @@ final class LauncherTest {
     /** Or it refuses what the broker would take. */
     @Test
     void aConfigurationIsCheckedWithTheBrokersMemory() throws Exception {
-        assertThat(mortise("off", "config", "check").output()).contains("-Xmx512m");
+        Files.writeString(home.resolve("bin/heap-size"), "echo 700");
+        assertThat(mortise("off", "config", "check").output()).contains("-Xmx700m");
         environment = Map.of("MORTISE_JAVA_OPTS", "-Xmx300m -XX:MaxDirectMemorySize=2g -Dport=1");
         assertThat(mortise("off", "config", "check").output())
                 .contains("-Xmx300m, -XX:MaxDirectMemorySize=2g")
                 .doesNotContain("-Dport");
+    }
+
+    @Test
+    void theHeapIsSizedFromTheMachineUnlessTheUserSizesIt() throws Exception {
+        Files.writeString(home.resolve("bin/heap-size"), "echo 700");
+        assertThat(mortise("off", "start").output()).contains("-Xmx700m");
+        environment = Map.of("JDK_JAVA_OPTIONS", "-XX:MaxRAMPercentage=5");
+        assertThat(mortise("off", "start").output()).contains("kernel[").doesNotContain("-Xmx");
     }
 
     @Test

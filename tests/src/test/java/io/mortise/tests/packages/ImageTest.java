@@ -108,7 +108,9 @@ final class ImageTest {
             // Its time limit for a login is fixed, and too short for a loaded machine.
             guest.client("%1$s || %1$s || %1$s".formatted(amqp)).succeeds();
             image.healthCheck(guest).succeeds();
-            assertThat(image.heapMegabytes(guest)).isEqualTo(512);
+            assertThat(image.heapMegabytes(guest))
+                    .as("sized from the machine")
+                    .isBetween(512L, 8192L);
             Guest.assertUsesShippedCache(broker, "/opt/mortise");
             guest.start(image.user(), "mortise plugin install connector-mongodb").succeeds();
             Guest.assertStopsCleanly(broker);

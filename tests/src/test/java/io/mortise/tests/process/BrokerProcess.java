@@ -31,6 +31,9 @@ import java.util.stream.Stream;
  * killed. One data directory may see many lives.
  */
 public final class BrokerProcess implements AutoCloseable {
+    /** The launcher would size the heap from the machine. */
+    private static final String HEAP = "-Xmx512m";
+
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(90);
 
@@ -179,6 +182,8 @@ public final class BrokerProcess implements AutoCloseable {
     /** Ctrl-C works also where whoever runs the tests ignores it, as shells' background jobs do. */
     private Process spawn(Path log) throws IOException {
         List<String> words = new ArrayList<>(tracer);
+        // A test's own options replace those below, and its own -Xmx wins.
+        words.replaceAll(it -> it.replace("MORTISE_JAVA_OPTS=", "MORTISE_JAVA_OPTS=" + HEAP + " "));
         words.addAll(List.of("env", "--default-signal=INT"));
         words.add(home.resolve("bin/mortise").toString());
         words.addAll(List.of("start", "--conf", directory.resolve("conf").toString()));
@@ -190,9 +195,11 @@ public final class BrokerProcess implements AutoCloseable {
         } else {
             builder.environment().put("MORTISE_AOT", "off");
         }
+        builder.environment()
+                .merge("MORTISE_JAVA_OPTS", HEAP, (inherited, heap) -> heap + " " + inherited);
         if (!Boolean.getBoolean("mortise.deep")) {
             // The broker does not live long enough to gain from the optimizing compiler.
-            builder.environment().put("MORTISE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+            builder.environment().put("MORTISE_JAVA_OPTS", HEAP + " -XX:TieredStopAtLevel=1");
         }
         return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }

@@ -11,6 +11,7 @@ import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
 import io.mortise.kernel.runtime.GcWatchdog;
+import io.mortise.kernel.runtime.JvmMemory;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.RefusedException;
 
@@ -195,7 +196,7 @@ public final class Main {
             return 0;
         }
         GcWatchdog.start();
-        builder.usualPorts();
+        builder.usualPorts().heap(JvmMemory.HEAP);
         UsersFile users = conf(directories).users();
         if (users != null) {
             builder.users(users);

@@ -51,6 +51,14 @@ public interface Connection {
     void established();
 
     /**
+     * Gives the client another first-frame time-out. Call it when reading resumes after the plugin
+     * made a client wait in the middle of a frame.
+     */
+    default void extendFirstFrameTimeout() {
+        // of a connection without that time-out
+    }
+
+    /**
      * For a plugin that speaks HTTP: offers the kernel a GET that asks for a WebSocket. If the
      * listener has MQTT over WebSocket at that path, the kernel removes the plugin's handlers,
      * answers, and moves the connection to the plugin of MQTT or closes it. Call it when all

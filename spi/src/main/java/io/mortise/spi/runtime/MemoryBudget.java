@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 @ProviderType
 public interface MemoryBudget {
     /** Admits everything and grants every reservation at once. */
+    @SuppressWarnings("ClassInitializationDeadlock") // nothing else initializes that class
     MemoryBudget UNLIMITED = new UnlimitedMemory();
 
     /** Frames and bodies up to this size need no reservation, so they never wait. */
@@ -32,6 +33,14 @@ public interface MemoryBudget {
      * @return null if the state may be created, else a {@code QUOTA_EXCEEDED} refusal
      */
     @Nullable Refusal admit(String what);
+
+    /**
+     * Returns true if {@link #admit} would refuse, without counting a refusal. It lets a caller
+     * skip the look-up of whether a request adds state.
+     */
+    default boolean isFull() {
+        return admit("new state") != null;
+    }
 
     /**
      * Reserves the whole declared size of a frame or body. If the result is not {@linkplain
@@ -62,6 +71,24 @@ public interface MemoryBudget {
      * @return closed to release the bytes
      */
     Registration charge(long bytes);
+
+    /**
+     * Returns how many more bytes unsent responses may hold; zero or less if slow consumers hold
+     * all of them. Then a consumer should get only the least that lets it advance. Responses have a
+     * pool of their own, so that consumers and publishers never wait for each other.
+     */
+    default long responseRoom() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
+     * Counts the bytes of a response against {@link #responseRoom}.
+     *
+     * @return closed when the response was sent or dropped
+     */
+    default Registration chargeResponse(long bytes) {
+        return () -> {};
+    }
 
     /** Bytes of the pool, granted or awaited. Closing releases them or gives up the wait. */
     @ProviderType

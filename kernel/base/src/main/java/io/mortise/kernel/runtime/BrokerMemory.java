@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** The memory budget of a broker: a limit for state on the heap, and a pool for bytes in transit. */
+/**
+ * The memory budget of a broker: a limit for state on the heap, and a pool for bytes in transit.
+ */
 public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -25,12 +28,14 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
 
     private final HeapBudget state;
     private final TransitPool transit;
+    private final AtomicLong responseBytes = new AtomicLong();
     private final Registration sampling;
 
     /**
      * Starts to watch the heap.
      *
-     * @param transitBytes the size of the pool, usually {@link #transitBytes}
+     * @param transitBytes the size of the pool for frames and of that for responses, usually {@link
+     *     #transitBytes}
      */
     public BrokerMemory(
             Heap heap, long transitBytes, Clock clock, Scheduler scheduler, Metrics metrics) {
@@ -62,6 +67,11 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     }
 
     @Override
+    public boolean isFull() {
+        return state.isFullForRequest();
+    }
+
+    @Override
     public Reservation reserve(long bytes, Executor loop, Holder holder) {
         return transit.reserve(bytes, loop, holder);
     }
@@ -74,6 +84,18 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     @Override
     public Registration charge(long bytes) {
         return transit.charge(bytes);
+    }
+
+    @Override
+    public long responseRoom() {
+        return transit.limitBytes() - responseBytes.get();
+    }
+
+    @Override
+    public Registration chargeResponse(long bytes) {
+        responseBytes.addAndGet(bytes);
+        var unsent = new AtomicLong(bytes);
+        return () -> responseBytes.addAndGet(-unsent.getAndSet(0));
     }
 
     /** Returns why new state is refused, or null if it is admitted. */
@@ -102,6 +124,10 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
                 "mortise_memory_transit_waiting",
                 "Large frames and bodies that wait for memory",
                 transit::waiting);
+        metrics.gauge(
+                "mortise_memory_response_bytes",
+                "Bytes that large responses hold until they are sent",
+                responseBytes::get);
     }
 
     private void sample() {

@@ -17,6 +17,9 @@ public final class JvmMemory {
     /** The heap of this JVM. */
     public static final Heap HEAP = new OldGeneration();
 
+    private static final List<BufferPoolMXBean> BUFFER_POOLS =
+            ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
+
     private JvmMemory() {}
 
     /**
@@ -35,7 +38,7 @@ public final class JvmMemory {
     /** Returns how much of the direct memory is allocated, from 0 to 1. */
     public static double directFraction() {
         long used = Math.max(0, PlatformDependent.usedDirectMemory());
-        for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
+        for (BufferPoolMXBean pool : BUFFER_POOLS) {
             if (pool.getName().equals("direct")) {
                 used = Math.max(used, pool.getMemoryUsed());
             }

@@ -32,7 +32,9 @@ import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectoryIdentity;
 import io.mortise.kernel.held.BrokerHeldMessages;
 import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.listener.SlowReaders;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataLimits;
 import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.kernel.metadata.ratis.MetadataCarriers;
 import io.mortise.kernel.metrics.BrokerMetrics;
@@ -157,6 +159,18 @@ final class BrokerLifecycle implements AutoCloseable {
             openTopics();
             openAlarms();
             openSecurity();
+            // Not earlier: users.yaml is imported however full the heap is.
+            metadata.limitBy(new MetadataLimits(memory, Runtime.getRuntime().maxMemory()));
+            listeners.limitBy(memory);
+            logs.logs().limitBy(memory);
+            opened(
+                    new SlowReaders(
+                            listeners,
+                            JvmMemory::directFraction,
+                            JvmMemory.maxDirectBytes(),
+                            scheduler,
+                            metrics.kernel()),
+                    SlowReaders::close);
             openPluginsThatServe();
         } catch (IOException | RuntimeException | InterruptedException | Error failed) {
             close();
@@ -300,7 +314,7 @@ final class BrokerLifecycle implements AutoCloseable {
 
     private BrokerMemory openMemory() {
         long transitBytes = BrokerMemory.transitBytes(options.config().logs().ringBytes());
-        return new BrokerMemory(JvmMemory.HEAP, transitBytes, clock, scheduler, metrics.kernel());
+        return new BrokerMemory(options.heap(), transitBytes, clock, scheduler, metrics.kernel());
     }
 
     private TopicLogs openLogs() throws IOException, InterruptedException {
@@ -359,7 +373,8 @@ final class BrokerLifecycle implements AutoCloseable {
         Duration oldTransaction =
                 Duration.ofSeconds(options.config().monitoring().oldTransactionSeconds());
         var alarms =
-                new Alarms(environment, logs.logs(), plugins, memory, this::topicName, oldTransaction);
+                new Alarms(
+                        environment, logs.logs(), plugins, memory, this::topicName, oldTransaction);
         readiness.alarms(opened(alarms, Alarms::close)::active);
     }
 

@@ -14,6 +14,7 @@ import io.mortise.kernel.plugin.OfferedBundles;
 import io.mortise.kernel.plugin.TrustedKeys;
 import io.mortise.kernel.runtime.ConfinedFiles;
 import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.Heap;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.FileLayer;
@@ -41,6 +42,7 @@ import java.util.function.Predicate;
  * @param ephemeral whether listeners without a port of their own get a free one
  * @param ports by listener name; win over the configuration
  * @param aroundLogs what stands between the logs and a directory that keeps them
+ * @param heap whose live data limits new state
  */
 record BrokerOptions(
         Path data,
@@ -53,7 +55,8 @@ record BrokerOptions(
         Predicate<String> classPathPlugins,
         boolean ephemeral,
         Map<String, Integer> ports,
-        BiFunction<Path, FileLayer, FileLayer> aroundLogs) {
+        BiFunction<Path, FileLayer, FileLayer> aroundLogs,
+        Heap heap) {
     BrokerOptions {
         ports = Map.copyOf(ports);
     }

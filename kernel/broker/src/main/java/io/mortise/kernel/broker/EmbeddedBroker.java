@@ -10,6 +10,7 @@ import io.mortise.kernel.config.ConfigException;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PresentPlugins;
+import io.mortise.kernel.runtime.Heap;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Broker.Endpoint;
@@ -125,6 +126,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         private @Nullable Path bundles;
         private Predicate<String> classPathPlugins = id -> true;
         private boolean ephemeral = true;
+        private Heap heap = Heap.UNLIMITED;
         private BiFunction<Path, FileLayer, FileLayer> aroundLogs = (_, files) -> files;
 
         private Builder(Path data) {
@@ -214,6 +216,16 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
 
         /**
+         * Refuses new state while this heap is nearly full. By default an embedded broker does not,
+         * because the heap also holds the application's data. A broker that owns its JVM passes
+         * {@code JvmMemory.HEAP}.
+         */
+        public Builder heap(Heap measured) {
+            heap = measured;
+            return this;
+        }
+
+        /**
          * Checks the configuration as {@link #start} does, without starting: nothing is made, and
          * no port is opened.
          *
@@ -270,7 +282,8 @@ public final class EmbeddedBroker implements AutoCloseable {
                         classPathPlugins,
                         ephemeral,
                         ports,
-                        aroundLogs);
+                        aroundLogs,
+                        heap);
             } catch (ConfigException bug) {
                 throw new IllegalStateException("the defaults are not valid", bug);
             }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.config.BrokerConfigReader;
 import io.mortise.kernel.partition.PartitionOptions;
+import io.mortise.kernel.runtime.Heap;
 
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,8 @@ class BrokerOptionsTest {
                         id -> true,
                         true,
                         Map.of(),
-                        (_, files) -> files)
+                        (_, files) -> files,
+                        Heap.UNLIMITED)
                 .partitions();
     }
 

@@ -104,6 +104,11 @@ final class AcceptedConnection implements Connection {
     }
 
     @Override
+    public void extendFirstFrameTimeout() {
+        arrival.pending().extend();
+    }
+
+    @Override
     public boolean upgradeToWebSocket(String target, Iterable<Map.Entry<String, String>> headers) {
         return new WebSocketHandOver(claim, this).run(target, headers);
     }

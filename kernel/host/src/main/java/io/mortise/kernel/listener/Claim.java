@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
+import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.Metrics.Counter;
 import io.mortise.spi.protocol.ConnectionAcceptor;
@@ -26,6 +27,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** One run of a plugin that takes the connections of one listener. */
 final class Claim {
     private static final Logger LOG = LoggerFactory.getLogger(Claim.class);
+
+    /**
+     * The connections that a listener takes however full the heap is, so that consumers and
+     * operators get in: about one for each 256 KB of heap.
+     */
+    private static final long CONNECTIONS_AT_FULL_HEAP = Runtime.getRuntime().maxMemory() >> 18;
 
     private final Request request;
     private final String name;
@@ -126,14 +133,26 @@ final class Claim {
     boolean count(Channel channel) {
         // Not this claim in the listener below: a channel that moves on must not hold our plugin.
         AtomicInteger counted = open;
-        if (counted.incrementAndGet() > settings.maxConnections()) {
+        String refusal = refusal(counted.incrementAndGet());
+        if (refusal != null) {
             counted.decrementAndGet();
             refused.add(1);
-            Closings.tell(channel, "listener '" + name + "' has maxConnections already");
+            Closings.tell(channel, refusal);
             return false;
         }
         channel.closeFuture().addListener(closed -> counted.decrementAndGet());
         return true;
+    }
+
+    private @Nullable String refusal(int connections) {
+        if (connections > settings.maxConnections()) {
+            return "listener '" + name + "' has maxConnections already";
+        }
+        Refusal refusal =
+                connections > CONNECTIONS_AT_FULL_HEAP
+                        ? plugin().listeners().memory().admit("another connection")
+                        : null;
+        return refusal == null ? null : refusal.message();
     }
 
     /**

@@ -36,9 +36,16 @@ final class FirstFrames {
         private volatile long deadlineNanos;
         private volatile @Nullable Channel channel;
 
+        /** Used on the channel's loop. */
+        private boolean extended;
+
         Pending(long deadlineNanos, Channel channel) {
             this.deadlineNanos = deadlineNanos;
             this.channel = channel;
+        }
+
+        void extend() {
+            extended = true;
         }
 
         void done() {
@@ -84,11 +91,12 @@ final class FirstFrames {
         if (late.channel == null) {
             return;
         }
-        if (channel.config().isAutoRead()) {
+        if (channel.config().isAutoRead() && !late.extended) {
             overdue.add(1);
             Closings.tell(channel, "nothing whole and good came in time");
             channel.close();
         } else {
+            late.extended = false;
             late.deadlineNanos = clock.nanoTime() + timeoutNanos;
             oldestFirst.add(late);
         }

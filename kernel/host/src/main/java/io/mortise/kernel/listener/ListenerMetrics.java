@@ -40,7 +40,8 @@ final class ListenerMetrics {
     Counter refused(String listener) {
         return metrics.counter(
                 "mortise_listener_refused_total",
-                "Connections closed because the listener had maxConnections already",
+                "Connections closed because the listener had maxConnections already, or the heap"
+                        + " was full",
                 "listener",
                 listener);
     }

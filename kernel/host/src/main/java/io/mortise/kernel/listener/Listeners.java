@@ -11,7 +11,9 @@ import io.mortise.spi.broker.Broker.Endpoint;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.protocol.Detector;
 import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.util.NetUtil;
@@ -66,6 +68,8 @@ public final class Listeners implements AutoCloseable {
     /** Read for every metadata request of a client; replaced when a listener comes or goes. */
     private volatile List<Endpoint> endpoints = List.of();
 
+    private volatile MemoryBudget memory = MemoryBudget.UNLIMITED;
+
     /**
      * @param settings gets the name that a plugin asks for; gives all listeners of that protocol by
      *     their names, the one of that very name among them
@@ -102,6 +106,20 @@ public final class Listeners implements AutoCloseable {
     /** Shows every client that is connected now, in no order. */
     public void eachClient(Consumer<Client> visitor) {
         runs.forEach(run -> run.eachClient(visitor));
+    }
+
+    /** From now on, listeners take fewer connections while the heap is full. */
+    public void limitBy(MemoryBudget budget) {
+        memory = budget;
+    }
+
+    MemoryBudget memory() {
+        return memory;
+    }
+
+    /** Shows every open channel, in no order. */
+    void eachChannel(Consumer<Channel> visitor) {
+        runs.forEach(run -> run.eachChannel(visitor));
     }
 
     /** A run of a plugin has ended. */

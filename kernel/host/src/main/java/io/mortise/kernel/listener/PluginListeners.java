@@ -81,6 +81,10 @@ public final class PluginListeners implements Registration {
         }
     }
 
+    void eachChannel(Consumer<Channel> visitor) {
+        channels.forEach(visitor);
+    }
+
     /** Connections open now. */
     public int connections() {
         return channels.size();

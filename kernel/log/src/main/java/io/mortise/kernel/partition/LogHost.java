@@ -16,6 +16,7 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.FileLayer;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.storage.KeyValueSpace;
 import io.mortise.spi.storage.KeyValueSpaces;
@@ -36,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -134,7 +136,8 @@ public final class LogHost implements AutoCloseable {
                         new DamagedRanges(metrics),
                         leadership,
                         commitRule,
-                        new Found());
+                        new Found(),
+                        new AtomicReference<>(MemoryBudget.UNLIMITED));
         this.engines = new HostedEngines(context, metrics, threads, this::trimmed);
         this.placements = new Placements(context, engines);
         this.doomed = new LogDeletions(context, engines, placements);
@@ -225,6 +228,11 @@ public final class LogHost implements AutoCloseable {
     /** What is out of service, and why, in plain words; partitions of no known directory, too. */
     public List<String> outOfService() {
         return kept.outOfService();
+    }
+
+    /** From now on, partitions refuse new idempotent producers while the heap is full. */
+    public void limitBy(MemoryBudget budget) {
+        context.budget().set(budget);
     }
 
     /** Reads the free space of all disks, which other programs may have filled. May block. */

@@ -147,6 +147,14 @@ final class LogState {
         return last;
     }
 
+    int producerCount() {
+        return known.producers().size();
+    }
+
+    boolean knowsProducer(long producerId) {
+        return known.producers().contains(producerId);
+    }
+
     List<Producer> producers() {
         List<Producer> all = new ArrayList<>();
         known.producers().each((id, it) -> all.add(it.describe(id)));

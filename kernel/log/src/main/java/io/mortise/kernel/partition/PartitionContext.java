@@ -6,12 +6,16 @@ package io.mortise.kernel.partition;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.FileLayer;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
+
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * What the partitions of one host share.
  *
  * @param files where their states are kept
+ * @param budget decides whether a partition may remember more producers
  */
 record PartitionContext(
         PartitionOptions options,
@@ -26,4 +30,5 @@ record PartitionContext(
         DamagedRanges damage,
         LeadershipListener leadership,
         CommitRule commitRule,
-        EngineFinder engines) {}
+        EngineFinder engines,
+        AtomicReference<MemoryBudget> budget) {}

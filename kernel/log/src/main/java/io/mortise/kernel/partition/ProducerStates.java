@@ -8,7 +8,9 @@ import io.mortise.spi.Reason;
 import io.netty.util.collection.LongObjectHashMap;
 
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -44,6 +46,11 @@ final class ProducerStates {
             };
         }
     }
+
+    /** Beyond this number, the producers that were silent longest expire early. */
+    static final int MAX_PRODUCERS = 100_000;
+
+    private static final int EXPIRED_AT_ONCE = MAX_PRODUCERS / 10;
 
     private final LongObjectHashMap<ProducerState> producers = new LongObjectHashMap<>(4);
     private final DuplicateBatch duplicate = new DuplicateBatch();
@@ -104,6 +111,7 @@ final class ProducerStates {
             boolean whole) {
         ProducerState state = producers.get(producerId);
         if (state == null) {
+            makeRoom();
             state = new ProducerState(epoch);
             producers.put(producerId, state);
             if (whole && firstSequence > 0) {
@@ -128,6 +136,7 @@ final class ProducerStates {
     long remember(TransactionMarker marker, long nowMillis) {
         ProducerState state = producers.get(marker.producerId());
         if (state == null) {
+            makeRoom();
             state = new ProducerState(marker.producerEpoch());
             producers.put(marker.producerId(), state);
         }
@@ -170,6 +179,28 @@ final class ProducerStates {
                 states.remove();
             }
         }
+    }
+
+    private void makeRoom() {
+        // The second test bounds the sorting if open transactions keep the number high.
+        if (producers.size() < MAX_PRODUCERS || producers.size() % EXPIRED_AT_ONCE != 0) {
+            return;
+        }
+        // After a replay all were last used at the same time, and the offset decides.
+        Comparator<ProducerState> bySilence =
+                Comparator.comparingLong(ProducerState::lastUseMillis)
+                        .thenComparingLong(it -> it.lastOffsetBelow(Long.MAX_VALUE));
+        List<Long> silent =
+                producers.keySet().stream()
+                        .filter(id -> openFrom(id) == ProducerState.NONE_OPEN)
+                        .sorted(Comparator.comparing(producers::get, bySilence))
+                        .limit(producers.size() - MAX_PRODUCERS + EXPIRED_AT_ONCE)
+                        .toList();
+        silent.forEach(producers::remove);
+    }
+
+    boolean contains(long producerId) {
+        return producers.containsKey(producerId);
     }
 
     int size() {

@@ -25,6 +25,9 @@ import java.util.concurrent.Executor;
  * of {@link LogStatus}. Any thread.
  */
 final class Sequencer {
+    /** The producers that a partition takes however full the heap is. */
+    private static final int PRODUCERS_AT_FULL_HEAP = 16;
+
     private final PartitionLog log;
     private final PartitionContext context;
     private final LogStatus status;
@@ -143,6 +146,10 @@ final class Sequencer {
             if (verdict != Verdict.IN_ORDER) {
                 return judged(verdict, batches, into);
             }
+            Refusal refusal = marker == null ? admitProducer(batches) : null;
+            if (refusal != null) {
+                return into.refused(refusal);
+            }
         }
         if (target.disk().isFull() && marker == null && holdsClientRecords) {
             return into.refused(log.cannotWrite(target.disk().fullMessage()));
@@ -155,6 +162,17 @@ final class Sequencer {
         }
         RingChunk chunk = status.ring.reserve(batches.readableBytes(), status.logEnd);
         return chunk == null ? into.refused(ringFull) : place(chunk, batches, marker, target, into);
+    }
+
+    private @Nullable Refusal admitProducer(ByteBuf batch) {
+        int at = batch.readerIndex();
+        boolean addsState =
+                status.state.producerCount() >= PRODUCERS_AT_FULL_HEAP
+                        && holdsClientRecords
+                        && (batch.getShort(at + BatchHeader.ATTRIBUTES) & BatchHeader.BROKER_BUILT)
+                                == 0
+                        && !status.state.knowsProducer(batch.getLong(at + BatchHeader.PRODUCER_ID));
+        return addsState ? context.budget().get().admit("another idempotent producer") : null;
     }
 
     private Verdict judge(ByteBuf batch, @Nullable MarkerAppend marker) {

@@ -72,6 +72,7 @@ public final class Metadata implements AutoCloseable {
     private final CommandQueue commands;
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile @Nullable String broken;
+    private volatile @Nullable MetadataLimits limits;
 
     private Metadata(MetadataLog log, Scheduler scheduler, RandomGenerator random) {
         this.log = log;
@@ -111,9 +112,22 @@ public final class Metadata implements AutoCloseable {
     public <T> CompletionStage<T> change(Decision<T> decision) {
         String fault = broken;
         return fault == null
-                ? commands.submit(decision)
+                ? commands.submit(now -> withinLimits(now, decision.decide(now)))
                 : CommandQueue.refused(
                         Reason.METADATA_UNAVAILABLE, "metadata cannot be applied here: " + fault);
+    }
+
+    /** Applies limits to the commands that are decided from now on. */
+    public void limitBy(MetadataLimits newLimits) {
+        limits = newLimits;
+    }
+
+    private <T> Change<T> withinLimits(MetadataImage now, Change<T> change) {
+        MetadataLimits current = limits;
+        if (current != null) {
+            current.check(now, change.records());
+        }
+        return change;
     }
 
     /** Names the cluster if it has no name yet; completes with the name that it has. */

@@ -10,12 +10,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Cuts a connection's bytes into frames that say their length first. Whole frames are handed on in
  * the buffer they arrived in; only a frame that straddles reads is copied, into a buffer that grows
- * with what arrives and never with what is declared. On the connection's event loop.
+ * with what arrives until its memory is reserved. On the connection's event loop.
  */
 public final class FrameAssembler {
     private static final int LEAST_BYTES = 64;
 
+    private final @Nullable FrameReservation memory;
     private @Nullable ByteBuf partial;
+
+    /** For a protocol whose frames are small, or that reserves their memory itself. */
+    public FrameAssembler() {
+        this.memory = null;
+    }
+
+    /**
+     * @param memory is told of large frames; the caller releases it, and stops reading while it
+     *     waits
+     */
+    public FrameAssembler(FrameReservation memory) {
+        this.memory = memory;
+    }
 
     /** Knows the frames of a protocol, and takes them. */
     public interface Frames {
@@ -84,15 +98,27 @@ public final class FrameAssembler {
                 int moved = Math.min(missing, in.readableBytes());
                 kept.writeBytes(in, moved);
                 if (moved < missing) {
+                    reserve(kept, length);
                     return false;
                 }
             }
             if (length > 0) {
+                if (memory != null) {
+                    memory.arrived();
+                }
                 frames.frame(kept, length);
             }
         }
         release();
         return true;
+    }
+
+    private void reserve(ByteBuf kept, int length) {
+        if (memory != null
+                && memory.arriving(length, kept.readableBytes())
+                && kept.capacity() < kept.readerIndex() + length) {
+            kept.capacity(kept.readerIndex() + length);
+        }
     }
 
     private void keep(ByteBuf in, ByteBufAllocator allocator) {

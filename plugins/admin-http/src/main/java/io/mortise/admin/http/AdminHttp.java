@@ -48,6 +48,9 @@ public final class AdminHttp implements AdminProvider {
         pipeline.addLast(new FlowControlHandler()); // one read may bring several requests
         pipeline.addLast(new WebSocketUpgrades(connection, connections));
         pipeline.addLast(gate);
+        pipeline.addLast(
+                new BodyMemory(
+                        context.broker().memory(), maxBodyBytes, Runtime.getRuntime().maxMemory()));
         pipeline.addLast(new WholeRequests(maxBodyBytes));
         pipeline.addLast(new ResourceHandler(context, callers, gate::caller, streams));
     }

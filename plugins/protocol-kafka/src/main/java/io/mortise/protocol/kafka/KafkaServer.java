@@ -142,13 +142,14 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                         new Identity(logins, accepted.remote()),
                         traffic,
                         quotas,
-                        context.clock());
+                        context.clock(),
+                        context.broker().memory());
         connections.add(accepted.channel(), connection);
         accepted.channel()
                 .pipeline()
                 .addLast(
                         new IdleStateHandler(0, 0, maxIdleMillis, TimeUnit.MILLISECONDS),
-                        new FrameDecoder(maxRequestBytes),
+                        new FrameDecoder(maxRequestBytes, connection.frameMemory()),
                         connection);
         warmUp.await(connection);
     }

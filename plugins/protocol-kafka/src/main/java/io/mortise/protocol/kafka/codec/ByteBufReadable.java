@@ -23,7 +23,11 @@ public final class ByteBufReadable implements Readable {
      */
     private static final int MAX_ARRAY_ELEMENTS = 1 << 20;
 
+    /** Bounds the objects of a parsed request, which take many times the bytes of small fields. */
+    private static final int MAX_FIELDS = 1_000_000;
+
     private final ByteBuf buffer;
+    private int fields;
 
     /** Reads from the buffer's reader index on. */
     public ByteBufReadable(ByteBuf buffer) {
@@ -32,21 +36,25 @@ public final class ByteBufReadable implements Readable {
 
     @Override
     public byte readByte() {
+        countField();
         return buffer.readByte();
     }
 
     @Override
     public short readShort() {
+        countField();
         return buffer.readShort();
     }
 
     @Override
     public int readInt() {
+        countField();
         return buffer.readInt();
     }
 
     @Override
     public long readLong() {
+        countField();
         return buffer.readLong();
     }
 
@@ -83,6 +91,7 @@ public final class ByteBufReadable implements Readable {
 
     @Override
     public int readUnsignedVarint() {
+        countField();
         int value = 0;
         for (int shift = 0; shift < 35; shift += 7) {
             byte next = buffer.readByte();
@@ -122,6 +131,13 @@ public final class ByteBufReadable implements Readable {
     @Override
     public Readable slice() {
         return new ByteBufReadable(buffer.slice());
+    }
+
+    private void countField() {
+        if (++fields > MAX_FIELDS) {
+            throw new MalformedRequestException(
+                    "a request has at most " + MAX_FIELDS + " fields; split it");
+        }
     }
 
     private int checked(int length) {

@@ -3,7 +3,10 @@
 
 package io.mortise.protocol.kafka.codec;
 
+import io.mortise.connections.FrameReservation;
+import io.mortise.spi.Registration;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.CompositeByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
@@ -11,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Cuts the stream into frames of a 4-byte length and that many bytes. The length is checked before
- * anything else; room for a frame grows with the bytes that arrived, never with the length that was
- * declared.
+ * anything else; room for a frame grows with the bytes that arrived, until its memory is reserved.
  */
 public final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private static final int LENGTH_BYTES = 4;
@@ -24,11 +26,16 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private static final long GROWTH = 4;
 
     private final int maxFrameBytes;
+    private final FrameReservation memory;
     private @Nullable ByteBuf partial;
     private boolean failed;
 
-    /** Frames longer than the bound end the connection. */
-    public FrameDecoder(int maxFrameBytes) {
+    /**
+     * @param maxFrameBytes a longer frame ends the connection
+     * @param memory is told of large frames; the connection stops reading while it waits
+     */
+    public FrameDecoder(int maxFrameBytes, FrameReservation memory) {
+        this.memory = memory;
         this.maxFrameBytes = maxFrameBytes;
     }
 
@@ -40,6 +47,9 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
                 completePartial(ctx, in);
                 cutWholeFrames(ctx, in);
                 keepRest(ctx, in);
+                if (memory.isWaiting()) {
+                    ctx.channel().config().setAutoRead(false);
+                }
             }
         } catch (MalformedRequestException e) {
             failed = true;
@@ -65,7 +75,11 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         if (started.readableBytes() == total) {
             partial = null;
             started.skipBytes(LENGTH_BYTES);
-            ctx.fireChannelRead(started);
+            memory.arrived();
+            Registration reserved = memory.take();
+            ctx.fireChannelRead(reserved == null ? started : new ReservedFrame(started, reserved));
+        } else if (memory.arriving(total, started.readableBytes()) && started.capacity() < total) {
+            started.capacity(total);
         }
     }
 
@@ -114,10 +128,27 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
+        memory.release();
         ByteBuf started = partial;
         partial = null;
         if (started != null) {
             started.release();
+        }
+    }
+
+    /** A frame that keeps its reservation until its last reference is released. */
+    private static final class ReservedFrame extends CompositeByteBuf {
+        private final Registration reservation;
+
+        ReservedFrame(ByteBuf frame, Registration reservation) {
+            super(frame.alloc(), frame.isDirect(), 2, frame);
+            this.reservation = reservation;
+        }
+
+        @Override
+        protected void deallocate() {
+            super.deallocate();
+            reservation.close();
         }
     }
 }

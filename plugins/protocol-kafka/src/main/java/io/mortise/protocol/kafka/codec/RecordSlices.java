@@ -3,7 +3,9 @@
 
 package io.mortise.protocol.kafka.codec;
 
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.FetchedBatches;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ReferenceCounted;
@@ -25,6 +27,7 @@ import java.util.List;
 public final class RecordSlices implements BaseRecords {
     private final FetchedBatches slice;
     private final List<ReferenceCounted> parts = new ArrayList<>(2);
+    private Registration charged = () -> {};
 
     /**
      * Takes the slice, also when it throws.
@@ -32,7 +35,8 @@ public final class RecordSlices implements BaseRecords {
      * @param sendFile whether the connection can send from a file; if not (TLS), file regions are
      *     read here
      */
-    public RecordSlices(FetchedBatches slice, boolean sendFile, ByteBufAllocator allocator)
+    public RecordSlices(
+            FetchedBatches slice, boolean sendFile, ByteBufAllocator allocator, MemoryBudget budget)
             throws IOException {
         this.slice = slice;
         try {
@@ -48,6 +52,11 @@ public final class RecordSlices implements BaseRecords {
             release();
             throw e;
         }
+        long memoryBytes = 0;
+        for (ReferenceCounted part : parts) {
+            memoryBytes += part instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
+        }
+        charged = budget.chargeResponse(memoryBytes);
     }
 
     private static ReferenceCounted region(
@@ -86,18 +95,24 @@ public final class RecordSlices implements BaseRecords {
     public void release() {
         parts.forEach(ReferenceCounted::release);
         parts.clear();
+        close();
+    }
+
+    /** Ends the lease after the parts were sent or released. */
+    void close() {
         slice.close();
+        charged.close();
     }
 
     /**
-     * The parts in order, each sent or released by whoever calls this, who then closes {@link
-     * #lease}.
+     * The parts in order, each sent or released by whoever calls this, who then calls {@link
+     * #close}.
      */
     List<ReferenceCounted> parts() {
         return parts;
     }
 
-    /** To close when the last part was sent. */
+    /** Returns the batches, which stay owned by this object. */
     public FetchedBatches lease() {
         return slice;
     }

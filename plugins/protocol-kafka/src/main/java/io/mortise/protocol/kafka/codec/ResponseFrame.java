@@ -3,7 +3,8 @@
 
 package io.mortise.protocol.kafka.codec;
 
-import io.mortise.spi.broker.FetchedBatches;
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelOutboundInvoker;
@@ -25,11 +26,16 @@ public final class ResponseFrame {
     private static final int CORRELATION_BYTES = 4;
 
     private final List<ReferenceCounted> parts;
-    private final List<FetchedBatches> leases;
+    private final List<RecordSlices> leases;
+    private final int bufferBytes;
     private final int sizeInBytes;
 
     private ResponseFrame(
-            List<ReferenceCounted> parts, List<FetchedBatches> leases, int sizeInBytes) {
+            List<ReferenceCounted> parts,
+            List<RecordSlices> leases,
+            int bufferBytes,
+            int sizeInBytes) {
+        this.bufferBytes = bufferBytes;
         this.parts = parts;
         this.leases = leases;
         this.sizeInBytes = sizeInBytes;
@@ -75,24 +81,25 @@ public final class ResponseFrame {
     private static ResponseFrame splice(
             ByteBuf buffer, List<ByteBufWritable.Splice> splices, int sizeInBytes) {
         if (splices.isEmpty()) {
-            return new ResponseFrame(List.of(buffer), List.of(), sizeInBytes);
+            return new ResponseFrame(List.of(buffer), List.of(), sizeInBytes, sizeInBytes);
         }
         List<ReferenceCounted> parts = new ArrayList<>(2 * splices.size() + 1);
-        List<FetchedBatches> leases = new ArrayList<>(splices.size());
+        int bufferBytes = buffer.readableBytes();
+        List<RecordSlices> leases = new ArrayList<>(splices.size());
         for (ByteBufWritable.Splice splice : splices) {
             int gap = splice.index() - buffer.readerIndex();
             if (gap > 0) {
                 parts.add(buffer.readRetainedSlice(gap));
             }
             parts.addAll(splice.records().parts());
-            leases.add(splice.records().lease());
+            leases.add(splice.records());
         }
         if (buffer.isReadable()) {
             parts.add(buffer);
         } else {
             buffer.release();
         }
-        return new ResponseFrame(parts, leases, sizeInBytes);
+        return new ResponseFrame(parts, leases, bufferBytes, sizeInBytes);
     }
 
     /** All of it, as it goes to the socket. */
@@ -104,22 +111,27 @@ public final class ResponseFrame {
      * Hands every part to the pipeline, without a flush; what was lent is closed when the last part
      * is sent.
      */
-    public void write(ChannelOutboundInvoker channel) {
+    public void write(ChannelOutboundInvoker channel, MemoryBudget memory) {
         int last = parts.size() - 1;
         for (int i = 0; i < last; i++) {
             channel.write(parts.get(i), channel.voidPromise());
         }
-        if (leases.isEmpty()) {
+        if (leases.isEmpty() && bufferBytes <= MemoryBudget.SMALL_BYTES) {
             channel.write(parts.get(last), channel.voidPromise());
         } else {
+            Registration charged = memory.chargeResponse(bufferBytes);
             channel.write(parts.get(last))
-                    .addListener(sent -> leases.forEach(FetchedBatches::close));
+                    .addListener(
+                            sent -> {
+                                charged.close();
+                                leases.forEach(RecordSlices::close);
+                            });
         }
     }
 
     /** Gives everything back unsent. */
     public void release() {
         parts.forEach(ReferenceCounted::release);
-        leases.forEach(FetchedBatches::close);
+        leases.forEach(RecordSlices::close);
     }
 }

@@ -8,6 +8,7 @@ import com.yammer.metrics.core.MetricsRegistry;
 import io.mortise.protocol.kafka.share.ShareQueues;
 import io.mortise.spi.broker.Partition.TransactionEnd;
 import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.apache.kafka.common.TopicPartition;
@@ -64,7 +65,11 @@ import java.util.concurrent.CompletableFuture;
  * complete on the coordinator's threads. Errors are in the answers, as Kafka spells them.
  */
 public final class Groups implements Elected, AutoCloseable {
+    /** Members of one group. Kafka has no limit by default. */
+    private static final int MAX_MEMBERS = 10_000;
+
     private final GroupCoordinatorService service;
+    private final GroupAdmission admission;
     private final ShareGroups share;
     private final StreamsGroups streams;
     private final LogPartitionWriter writer;
@@ -83,7 +88,8 @@ public final class Groups implements Elected, AutoCloseable {
             GroupSettings settings,
             ShareQueues queues,
             Scheduler scheduler,
-            Clock clock) {
+            Clock clock,
+            MemoryBudget memory) {
         AbstractConfig config = config(settings);
         GroupCoordinatorConfig groupConfig = new GroupCoordinatorConfig(config);
         ShareGroupConfig shareConfig = new ShareGroupConfig(config);
@@ -112,8 +118,9 @@ public final class Groups implements Elected, AutoCloseable {
                                                 new TopicRights(), metrics, "authorizer")))
                         .withPartitionMetadataClient(shareState)
                         .build();
-        share = new ShareGroups(service, shareState);
-        streams = new StreamsGroups(service);
+        admission = new GroupAdmission(service, memory);
+        share = new ShareGroups(service, shareState, admission);
+        streams = new StreamsGroups(service, admission);
         metadata = new CoordinatorMetadata(service, settings.nodeId());
         service.startup(log::partitions);
         metadata.publish();
@@ -124,6 +131,9 @@ public final class Groups implements Elected, AutoCloseable {
         values.putIfAbsent(GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_THREADS_CONFIG, 2);
         values.putIfAbsent(
                 GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_BACKGROUND_THREADS_CONFIG, 1);
+        values.putIfAbsent(GroupCoordinatorConfig.GROUP_MAX_SIZE_CONFIG, MAX_MEMBERS);
+        values.putIfAbsent(GroupCoordinatorConfig.CONSUMER_GROUP_MAX_SIZE_CONFIG, MAX_MEMBERS);
+        values.putIfAbsent(GroupCoordinatorConfig.STREAMS_GROUP_MAX_SIZE_CONFIG, MAX_MEMBERS);
         return new AbstractConfig(
                 Utils.mergeConfigs(
                         List.of(GroupCoordinatorConfig.CONFIG_DEF, ShareGroupConfig.CONFIG_DEF)),
@@ -176,13 +186,21 @@ public final class Groups implements Elected, AutoCloseable {
     /** KIP-848. */
     public CompletableFuture<ConsumerGroupHeartbeatResponseData> consumerGroupHeartbeat(
             GroupClient client, ConsumerGroupHeartbeatRequestData request) {
-        return service.consumerGroupHeartbeat(client, request);
+        return admission.member(
+                client,
+                request.groupId(),
+                request.memberEpoch() == 0,
+                () -> service.consumerGroupHeartbeat(client, request));
     }
 
     /** Classic protocol. */
     public CompletableFuture<JoinGroupResponseData> joinGroup(
             GroupClient client, JoinGroupRequestData request) {
-        return service.joinGroup(client, request, BufferSupplier.NO_CACHING);
+        return admission.member(
+                client,
+                request.groupId(),
+                request.memberId().isEmpty(),
+                () -> service.joinGroup(client, request, BufferSupplier.NO_CACHING));
     }
 
     /** Classic protocol. */
@@ -238,7 +256,11 @@ public final class Groups implements Elected, AutoCloseable {
     /** Answered when the commit is durable. */
     public CompletableFuture<OffsetCommitResponseData> commitOffsets(
             GroupClient client, OffsetCommitRequestData request) {
-        return service.commitOffsets(client, request, BufferSupplier.NO_CACHING);
+        return admission.offsets(
+                client,
+                request.groupId(),
+                request.topics().stream().map(it -> it.name()),
+                () -> service.commitOffsets(client, request, BufferSupplier.NO_CACHING));
     }
 
     /**
@@ -247,7 +269,13 @@ public final class Groups implements Elected, AutoCloseable {
      */
     public CompletableFuture<TxnOffsetCommitResponseData> commitTransactionalOffsets(
             GroupClient client, TxnOffsetCommitRequestData request) {
-        return service.commitTransactionalOffsets(client, request, BufferSupplier.NO_CACHING);
+        return admission.offsets(
+                client,
+                request.groupId(),
+                request.topics().stream().map(it -> it.name()),
+                () ->
+                        service.commitTransactionalOffsets(
+                                client, request, BufferSupplier.NO_CACHING));
     }
 
     /** Ends a transaction in one partition of the offsets; completes when that is durable. */

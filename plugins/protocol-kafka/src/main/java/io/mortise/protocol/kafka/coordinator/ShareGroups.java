@@ -23,8 +23,10 @@ import java.util.concurrent.CompletableFuture;
 public final class ShareGroups {
     private final GroupCoordinatorService service;
     private final QueuePersister state;
+    private final GroupAdmission admission;
 
-    ShareGroups(GroupCoordinatorService service, QueuePersister state) {
+    ShareGroups(GroupCoordinatorService service, QueuePersister state, GroupAdmission admission) {
+        this.admission = admission;
         this.service = service;
         this.state = state;
     }
@@ -42,7 +44,11 @@ public final class ShareGroups {
     /** Membership; a group begins in a partition before any member is assigned to it. */
     public CompletableFuture<ShareGroupHeartbeatResponseData> heartbeat(
             GroupClient client, ShareGroupHeartbeatRequestData request) {
-        return service.shareGroupHeartbeat(client, request);
+        return admission.shareMember(
+                client,
+                request.groupId(),
+                request.memberEpoch() == 0,
+                () -> service.shareGroupHeartbeat(client, request));
     }
 
     /** Members and assignments. */
@@ -62,7 +68,11 @@ public final class ShareGroups {
     /** Sets the start offsets of a group without members, which is made if need be. */
     public CompletableFuture<AlterShareGroupOffsetsResponseData> alterOffsets(
             GroupClient client, AlterShareGroupOffsetsRequestData request) {
-        return service.alterShareGroupOffsets(client, request.groupId(), request);
+        return admission.shareMember(
+                client,
+                request.groupId(),
+                true,
+                () -> service.alterShareGroupOffsets(client, request.groupId(), request));
     }
 
     /** Has a group without members forget topics. */

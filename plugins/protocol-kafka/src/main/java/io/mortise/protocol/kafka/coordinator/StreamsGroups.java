@@ -15,8 +15,10 @@ import java.util.concurrent.CompletableFuture;
 /** The streams groups (KIP-1071) of one tenant. Threading and errors as for {@link Groups}. */
 public final class StreamsGroups {
     private final GroupCoordinatorService service;
+    private final GroupAdmission admission;
 
-    StreamsGroups(GroupCoordinatorService service) {
+    StreamsGroups(GroupCoordinatorService service, GroupAdmission admission) {
+        this.admission = admission;
         this.service = service;
     }
 
@@ -31,7 +33,12 @@ public final class StreamsGroups {
     /** Membership and the assignment of tasks. */
     public CompletableFuture<Heartbeat> heartbeat(
             GroupClient client, StreamsGroupHeartbeatRequestData request) {
-        return service.streamsGroupHeartbeat(client, request)
+        return admission
+                .member(
+                        client,
+                        request.groupId(),
+                        request.memberEpoch() == 0,
+                        () -> service.streamsGroupHeartbeat(client, request))
                 .thenApply(it -> new Heartbeat(it.data(), it.creatableTopics().values()));
     }
 

@@ -37,7 +37,8 @@ final class TenantGroups implements AutoCloseable {
                         settings,
                         new ShareQueues(context, tenant),
                         context.scheduler(),
-                        context.clock());
+                        context.clock(),
+                        context.broker().memory());
         this.configs = GroupConfigs.follow(context.definitions(), tenant, groups::configure);
         this.elections = new Elections(offsets, groups, context.scheduler());
         elections.check();

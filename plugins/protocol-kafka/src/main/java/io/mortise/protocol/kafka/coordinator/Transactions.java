@@ -11,6 +11,7 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.apache.kafka.common.TopicPartition;
@@ -70,6 +71,7 @@ public final class Transactions implements AutoCloseable {
     private final Topics topics;
     private final Scheduler scheduler;
     private final Clock clock;
+    private final MemoryBudget memory;
     private final TransactionSettings settings;
     private final TransactionRuntime runtime;
     private final TransactionRules rules;
@@ -94,6 +96,7 @@ public final class Transactions implements AutoCloseable {
         this.topics = context.broker().topics();
         this.scheduler = context.scheduler();
         this.clock = context.clock();
+        this.memory = context.broker().memory();
         this.settings = settings;
         this.runtime = new TransactionRuntime(new TopicCoordinatorLog(log), scheduler, clock);
         this.rules = new TransactionRules(clock, producerIds::poll);
@@ -132,7 +135,11 @@ public final class Transactions implements AutoCloseable {
                     Outcome.failed(Errors.INVALID_TRANSACTION_TIMEOUT));
         }
         return decide(
-                producer.transactionalId(), state -> rules.init(state, producer, timeoutMillis));
+                producer.transactionalId(),
+                state ->
+                        state == null && memory.admit("a transactional id") != null
+                                ? new Decision(null, Outcome.failed(Errors.POLICY_VIOLATION))
+                                : rules.init(state, producer, timeoutMillis));
     }
 
     /** AddPartitionsToTxn and AddOffsetsToTxn, which producers of version 1 send. */

@@ -8,6 +8,7 @@ import io.mortise.protocol.kafka.mapping.RefusalErrors;
 import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
@@ -35,6 +36,12 @@ final class FetchOperation {
     /** No response is larger, whatever is asked, but for one batch that is. */
     private static final int MAX_RESPONSE_BYTES = 32 << 20;
 
+    /** A response takes at most this part of the memory that is left for responses. */
+    private static final int ROOM_DIVISOR = 2;
+
+    /** A read returns one batch however little is asked; this is their usual limit. */
+    private static final int BATCH_BYTES = 1 << 20;
+
     private final Services services;
     private final Request<FetchRequestData> request;
     private final KafkaConnection connection;
@@ -47,6 +54,7 @@ final class FetchOperation {
 
     private @Nullable ScheduledFuture<?> deadline;
     private long rulesVersion;
+    private int limit;
     private int next;
     private int afterRecords;
     private int bytes;
@@ -108,6 +116,13 @@ final class FetchOperation {
     private void startReading() {
         reading = true;
         settled = false;
+        limit =
+                (int)
+                        Math.max(
+                                0,
+                                Math.min(
+                                        Math.min(request.message().maxBytes(), MAX_RESPONSE_BYTES),
+                                        connection.memory().responseRoom() / ROOM_DIVISOR));
         bytes = 0;
         next = 0;
         afterRecords = 0;
@@ -117,7 +132,6 @@ final class FetchOperation {
     }
 
     private void readOn() {
-        int limit = Math.min(Math.max(0, request.message().maxBytes()), MAX_RESPONSE_BYTES);
         while (next < targets.size()) {
             FetchSlot slot = targets.slot(next++);
             slot.check(sees);
@@ -136,6 +150,10 @@ final class FetchOperation {
 
     /** Returns false if the answer comes later; then {@link #readOn} is called again. */
     private boolean read(FetchSlot slot, Partition log, int maxBytes) {
+        if (connection.memory().responseRoom() < BATCH_BYTES && !connection.isNextToSend(request)) {
+            settled = true; // records would only wait in memory; the client fetches again
+            return true;
+        }
         long offset = slot.fetchOffset();
         FetchedBatches cached = log.readCached(offset, Math.max(1, maxBytes), sees);
         if (cached != null) {
@@ -144,12 +162,14 @@ final class FetchOperation {
         }
         // The callback may come before read() returns: then this loop goes on instead of it.
         boolean[] turn = new boolean[2];
+        Registration expected = connection.memory().chargeResponse(Math.max(maxBytes, BATCH_BYTES));
         log.read(
                 offset,
                 Math.max(1, maxBytes),
                 sees,
                 connection.loop(),
                 (batches, refusal) -> {
+                    expected.close();
                     onRead(slot, batches, refusal);
                     turn[0] = true;
                     if (turn[1] && !done) {
@@ -196,7 +216,11 @@ final class FetchOperation {
         long end = batches.nextOffset();
         try {
             RecordSlices records =
-                    new RecordSlices(batches, connection.sendFile(), connection.allocator());
+                    new RecordSlices(
+                            batches,
+                            connection.sendFile(),
+                            connection.allocator(),
+                            connection.memory());
             slot.take(records, end);
             bytes += records.sizeInBytes();
             afterRecords = next;

@@ -9,6 +9,8 @@ import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.protocol.kafka.session.RequestHandler;
 
+import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+import org.apache.kafka.common.errors.InvalidCommitOffsetSizeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -49,19 +51,23 @@ abstract class GroupHandler<Q extends ApiMessage> implements RequestHandler<Q> {
 
     /**
      * Answers when the coordinator does; it puts errors in its answers, or throws that it is still
-     * loading. Anything else is a bug.
+     * loading or has no memory. Anything else is a bug.
      */
     final void respond(Request<Q> request, CompletableFuture<? extends ApiMessage> answer) {
         answer.whenComplete(
                 (body, thrown) -> {
-                    if (thrown != null
-                            && !(Errors.maybeUnwrapException(thrown)
-                                    instanceof RetriableException)) {
+                    if (thrown != null && !isExpected(Errors.maybeUnwrapException(thrown))) {
                         LOG.error("the group coordinator failed on {}", request.header(), thrown);
                     }
                     request.respond(
                             thrown == null ? body : failed(request, Errors.forException(thrown)));
                 });
+    }
+
+    private static boolean isExpected(Throwable failure) {
+        return failure instanceof RetriableException
+                || failure instanceof GroupMaxSizeReachedException
+                || failure instanceof InvalidCommitOffsetSizeException;
     }
 
     static GroupClient client(Request<?> request) {

@@ -17,6 +17,9 @@ public final class JoinGroupHandler extends GroupHandler<JoinGroupRequestData> {
     private static final short WITH_INSTANCE_ID = 5;
     private static final short WITH_NULL_NAME = 7;
 
+    /** What a member says of its subscription stays in memory while it is in the group. */
+    private static final int MAX_METADATA_BYTES = 4 << 20;
+
     public JoinGroupHandler(GroupCoordinators coordinators) {
         super(coordinators);
     }
@@ -29,6 +32,9 @@ public final class JoinGroupHandler extends GroupHandler<JoinGroupRequestData> {
         } else if (asked.groupInstanceId() != null && request.version() < WITH_INSTANCE_ID) {
             // Static membership came with version 5 (KIP-345).
             request.respond(failed(request, Errors.UNSUPPORTED_VERSION));
+        } else if (asked.protocols().stream().mapToLong(it -> it.metadata().length).sum()
+                > MAX_METADATA_BYTES) {
+            request.respond(failed(request, Errors.INVALID_REQUEST));
         } else {
             request.connection().notes().group(asked.groupId());
             respond(

@@ -3,14 +3,17 @@
 
 package io.mortise.protocol.kafka.session;
 
+import io.mortise.connections.FrameReservation;
 import io.mortise.protocol.kafka.codec.ByteBufReadable;
 import io.mortise.protocol.kafka.codec.MalformedRequestException;
 import io.mortise.protocol.kafka.codec.RequestHeader;
 import io.mortise.protocol.kafka.codec.ResponseFrame;
 import io.mortise.protocol.kafka.quota.ClientQuotas;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.protocol.ConnectedClient;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -38,7 +41,8 @@ import java.util.Set;
  * their order; while too many of them, or too many of their bytes, wait, or the client does not
  * read its answers, nothing more is read.
  */
-public final class KafkaConnection extends ChannelInboundHandlerAdapter implements ConnectedClient {
+public final class KafkaConnection extends ChannelInboundHandlerAdapter
+        implements ConnectedClient, FrameReservation.Reader {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
     /**
@@ -55,6 +59,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private final Identity identity;
     private final Traffic traffic;
     private final Throttle throttle;
+    private final MemoryBudget memory;
+    private final FrameReservation frameMemory;
     private final ClientNotes notes = new ClientNotes();
     private final Deque<ByteBuf> backlog = new ArrayDeque<>();
     private final Deque<Request<?>> waiting = new ArrayDeque<>();
@@ -74,11 +80,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             Identity identity,
             Traffic traffic,
             ClientQuotas quotas,
-            Clock clock) {
+            Clock clock,
+            MemoryBudget memory) {
         this.connection = connection;
         this.apis = apis;
         this.identity = identity;
         this.traffic = traffic;
+        this.memory = memory;
+        this.frameMemory = new FrameReservation(memory, connection.channel().eventLoop(), this);
         this.throttle = new Throttle(quotas, clock, this);
     }
 
@@ -126,6 +135,34 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     /** Its buffers. */
     public ByteBufAllocator allocator() {
         return connection.channel().alloc();
+    }
+
+    /** Returns the reservation for the request that is arriving. */
+    public FrameReservation frameMemory() {
+        return frameMemory;
+    }
+
+    /** Returns the broker's memory budget. */
+    public MemoryBudget memory() {
+        return memory;
+    }
+
+    /** Returns true if the response to this request would be sent at once. Event loop. */
+    public boolean isNextToSend(Request<?> request) {
+        return request.equals(waiting.peek()) && connection.channel().isWritable();
+    }
+
+    @Override
+    public void memoryGranted() {
+        connection.extendFirstFrameTimeout();
+        readOrPause();
+    }
+
+    @Override
+    public void frameStalled(Refusal refusal) {
+        if (stalls == 0 && waitingBytes < MAX_WAITING_BYTES) {
+            fail(refusal.message());
+        }
     }
 
     /** Whether nothing is under way. Event loop. */
@@ -320,7 +357,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             ResponseFrame response = first.takeResponse();
             if (response != null) {
                 traffic.sentBytes().add(response.sizeInBytes());
-                response.write(connection.channel());
+                response.write(connection.channel(), memory);
                 wrote = true;
             }
         }
@@ -356,6 +393,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         Channel channel = connection.channel();
         boolean read =
                 stalls == 0
+                        && !frameMemory.isWaiting()
                         && waiting.size() < MAX_WAITING_REQUESTS
                         && waitingBytes < MAX_WAITING_BYTES
                         && channel.isWritable();
@@ -373,7 +411,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     /** Nothing came or went for long: a client that is alive asks for metadata more often. */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof IdleStateEvent && stalls == 0 && idle()) {
+        if (event instanceof IdleStateEvent && stalls == 0 && !frameMemory.isWaiting() && idle()) {
             closing("it was idle");
             ctx.close();
         } else {

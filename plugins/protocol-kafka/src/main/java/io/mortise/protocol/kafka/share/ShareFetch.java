@@ -54,7 +54,8 @@ final class ShareFetch {
         this.scope = scope;
         this.traced = scope.tracing().active() ? request.peer() : null;
         this.maxRecords = Math.min(request.message().maxRecords(), MOST_RECORDS);
-        this.maxBytes = Math.min(request.message().maxBytes(), MOST_BYTES);
+        long room = request.connection().memory().responseRoom() / 2;
+        this.maxBytes = Math.min(request.message().maxBytes(), Math.clamp(room, 1, MOST_BYTES));
     }
 
     /** Whether the request asks for records at all. */

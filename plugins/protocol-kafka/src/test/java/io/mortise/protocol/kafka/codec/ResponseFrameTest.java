@@ -5,6 +5,7 @@ package io.mortise.protocol.kafka.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.spi.broker.FetchedBatches;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.StorageFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -142,14 +143,19 @@ class ResponseFrameTest {
             throws IOException {
         return new PartitionData()
                 .setPartitionIndex(index)
-                .setRecords(new RecordSlices(batches, sendFile, UnpooledByteBufAllocator.DEFAULT));
+                .setRecords(
+                        new RecordSlices(
+                                batches,
+                                sendFile,
+                                UnpooledByteBufAllocator.DEFAULT,
+                                MemoryBudget.UNLIMITED));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void readsAsOneResponse(boolean sendFile) throws IOException {
         EmbeddedChannel channel = new EmbeddedChannel();
-        encode(sendFile).write(channel);
+        encode(sendFile).write(channel, MemoryBudget.UNLIMITED);
         assertThat(lent).extracting(batches -> batches.closed).containsOnly(0);
         channel.flush();
         ByteBuffer bytes = ByteBuffer.wrap(drain(channel));

@@ -6,6 +6,7 @@ import io.mortise.connections.ServedLoops;
 import io.mortise.protocol.mqtt.session.ConnectionLoop;
 import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.broker.Broker;
+import io.mortise.spi.runtime.MemoryBudget;
 
 import java.util.random.RandomGenerator;
 
@@ -13,6 +14,7 @@ import java.util.random.RandomGenerator;
 public final class LoopHandlers implements ServedLoops.Member {
     final ConnectionLoop loop;
     final MqttSettings settings;
+    final MemoryBudget memory;
     final ConnectHandler connect;
     final PublishHandler publish;
     final DeliveryHandler delivery;
@@ -24,6 +26,7 @@ public final class LoopHandlers implements ServedLoops.Member {
             ConnectionLoop loop, MqttSettings settings, Broker broker, RandomGenerator random) {
         this.loop = loop;
         this.settings = settings;
+        this.memory = broker.memory();
         this.connect = new ConnectHandler(broker, settings, random);
         this.publish = new PublishHandler(settings, broker.tracing());
         this.delivery = new DeliveryHandler(loop.counters(), broker.tracing());

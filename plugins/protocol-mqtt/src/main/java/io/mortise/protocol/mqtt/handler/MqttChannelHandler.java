@@ -3,6 +3,7 @@
 package io.mortise.protocol.mqtt.handler;
 
 import io.mortise.connections.FrameAssembler;
+import io.mortise.connections.FrameReservation;
 import io.mortise.protocol.mqtt.codec.Acknowledgement;
 import io.mortise.protocol.mqtt.codec.Auth;
 import io.mortise.protocol.mqtt.codec.ConnAck;
@@ -45,17 +46,20 @@ import java.util.List;
  * the receiving end of the client's session.
  */
 public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
-        implements Receiver, FrameAssembler.Frames, ConnectedClient {
+        implements Receiver, FrameAssembler.Frames, FrameReservation.Reader, ConnectedClient {
     private static final Logger LOG = LoggerFactory.getLogger(MqttChannelHandler.class);
 
     private final LoopHandlers handlers;
     private final ClientConnection connection;
-    private final FrameAssembler frames = new FrameAssembler();
+    private final FrameReservation memory;
+    private final FrameAssembler frames;
     private boolean deliveryRefused;
 
     public MqttChannelHandler(LoopHandlers handlers, Connection accepted) {
         this.handlers = handlers;
         this.connection = new ClientConnection(accepted, handlers.loop);
+        this.memory = new FrameReservation(handlers.memory, handlers.loop.executor(), this);
+        this.frames = new FrameAssembler(memory);
     }
 
     // The channel
@@ -68,18 +72,34 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
             if (connection.state() != State.CLOSED) {
                 connection.touch();
                 frames.read(in, context.alloc(), this);
+                if (memory.isWaiting()) {
+                    connection.pause(ClientConnection.MEMORY);
+                }
             }
         } finally {
             in.release();
             if (connection.state() == State.CLOSED) {
                 frames.release(); // nothing kept will be read
+                memory.release();
             }
         }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
+        checkPressure();
+    }
+
+    /** A large packet counts against the budget until the broker has taken it. */
+    private void checkPressure() {
         connection.checkPressure();
+        if (!isHeldBack()) {
+            memory.releaseCompleted();
+        }
+    }
+
+    private boolean isHeldBack() {
+        return connection.isPausedFor(ClientConnection.PUBLISHING | ClientConnection.CONNECTING);
     }
 
     @Override
@@ -97,6 +117,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         frames.release();
+        memory.release();
         connection.closed();
     }
 
@@ -143,6 +164,24 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
             fault(length);
         }
         return length;
+    }
+
+    @Override
+    public void memoryGranted() {
+        if (!memory.isWaiting()) {
+            connection.connection().extendFirstFrameTimeout();
+            connection.touch();
+            connection.unpause(ClientConnection.MEMORY);
+        }
+    }
+
+    @Override
+    public void frameStalled(Refusal refusal) {
+        if (!isHeldBack()) {
+            connection.disconnect(ReasonMapping.disconnect(refusal), refusal.message());
+            frames.release();
+            memory.release();
+        }
     }
 
     private void fault(int fault) {
@@ -228,7 +267,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         connection.unpause(ClientConnection.CONNECTING);
         Channel channel = connection.connection().channel();
         frames.read(Unpooled.EMPTY_BUFFER, channel.alloc(), this);
-        connection.checkPressure();
+        checkPressure();
     }
 
     @Override
@@ -250,6 +289,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void publishable() {
+        memory.releaseCompleted();
         connection.unpause(ClientConnection.PUBLISHING);
     }
 

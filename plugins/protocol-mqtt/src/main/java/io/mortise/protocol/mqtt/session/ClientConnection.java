@@ -35,6 +35,9 @@ public final class ClientConnection extends OpenConnection {
     /** Reading waits for the answer to CONNECT. */
     public static final int CONNECTING = 1;
 
+    /** Reading waits until there is memory for a large packet. */
+    public static final int MEMORY = 8;
+
     private static final int CLOSE_TICKS = 5 * ConnectionLoop.TICKS_PER_SECOND;
 
     private final ConnectionLoop loop;

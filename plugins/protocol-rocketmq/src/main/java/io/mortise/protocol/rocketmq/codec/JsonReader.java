@@ -22,7 +22,11 @@ public final class JsonReader {
     private static final int MAX_DEPTH = 32;
     private static final int MAX_NUMBER_CHARACTERS = 40;
 
+    /** Bounds the objects of a parsed text, which take many times the bytes of small values. */
+    private static final int MAX_VALUES = 500_000;
+
     private final byte[] in;
+    private int values;
     private int at;
 
     private JsonReader(byte[] in) {
@@ -44,6 +48,9 @@ public final class JsonReader {
     }
 
     private @Nullable Object value(int depth) {
+        if (++values > MAX_VALUES) {
+            throw new MalformedException("JSON has more than " + MAX_VALUES + " values");
+        }
         if (depth > MAX_DEPTH) {
             throw new MalformedException("JSON is nested deeper than " + MAX_DEPTH);
         }

@@ -3,6 +3,7 @@
 package io.mortise.protocol.rocketmq.core;
 
 import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
@@ -10,6 +11,7 @@ import io.mortise.spi.broker.Records;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.slf4j.Logger;
@@ -55,6 +57,7 @@ public final class GroupOffsets {
 
     private final OffsetLog log;
     private final Topics topics;
+    private final MemoryBudget memory;
     private final Scheduler scheduler;
     private final Map<GroupId, Map<QueueId, Long>> groups = new ConcurrentHashMap<>();
     private final Set<Key> unwritten = ConcurrentHashMap.newKeySet();
@@ -66,6 +69,7 @@ public final class GroupOffsets {
         this.log = new OffsetLog(context, records);
         this.topics = context.broker().topics();
         this.scheduler = context.scheduler();
+        this.memory = context.broker().memory();
     }
 
     /** Reads what was committed before this start; goes on trying while the log cannot be read. */
@@ -115,6 +119,17 @@ public final class GroupOffsets {
                     Reason.INVALID_REQUEST, "the offset " + offset + " is negative");
         }
         change(new Key(group, new QueueId(topic.id(), partition)), offset);
+    }
+
+    /** While the heap is full, refuses as QUOTA_EXCEEDED a group's first offset in a topic. */
+    public void admit(GroupId group, Topic topic) {
+        if (memory.isFull()
+                && all(group).keySet().stream().noneMatch(it -> it.topic().equals(topic.id()))) {
+            Refusal refusal = memory.admit("new offsets of group '" + group.name() + "'");
+            if (refusal != null) {
+                throw refusal.asException();
+            }
+        }
     }
 
     /** Drops a group's offsets; completes as {@link #durable}. */

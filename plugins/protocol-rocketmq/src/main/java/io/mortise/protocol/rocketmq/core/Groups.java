@@ -9,11 +9,13 @@ import io.mortise.protocol.rocketmq.codec.Json;
 import io.mortise.protocol.rocketmq.codec.JsonReader;
 import io.mortise.protocol.rocketmq.mapping.Names;
 import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.plugin.Definitions;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
@@ -35,12 +37,14 @@ public final class Groups implements Registration {
     private static final long YOUNG_QUEUE_BYTES = 1L << 30;
 
     private final Settings limits;
+    private final MemoryBudget memory;
     private final DefinitionTable<GroupSettings> table;
     private final Set<GroupId> creating = ConcurrentHashMap.newKeySet();
     private final List<Function<GroupId, CompletionStage<?>>> deletions =
             new CopyOnWriteArrayList<>();
 
-    Groups(Definitions definitions, Settings limits) {
+    Groups(Definitions definitions, Settings limits, MemoryBudget memory) {
+        this.memory = memory;
         this.limits = limits;
         this.table =
                 new DefinitionTable<>(
@@ -81,6 +85,10 @@ public final class Groups implements Registration {
     }
 
     private void checkRoom() {
+        Refusal refusal = memory.admit("a new consumer group");
+        if (refusal != null) {
+            throw refusal.asException();
+        }
         if (table.size() + creating.size() >= limits.maxGroups()) {
             throw new RefusedException(
                     Reason.QUOTA_EXCEEDED,

@@ -3,6 +3,7 @@
 package io.mortise.protocol.rocketmq.core;
 
 import io.mortise.protocol.rocketmq.mapping.Names;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Records;
@@ -34,7 +35,7 @@ public record Services(
         var names = new Names(context.config().text("topicAliases"));
         Records records = Objects.requireNonNull(context.broker().messages().records());
         var catalog = new Catalog(context, names, settings.autoCreateTopics());
-        var groups = new Groups(context.definitions(), settings);
+        var groups = new Groups(context.definitions(), settings, context.broker().memory());
         var offsets = new GroupOffsets(context, records);
         var halfMessages = new HalfMessages(context, settings);
         groups.onDelete(offsets::forget);
@@ -61,6 +62,14 @@ public record Services(
 
     public Broker broker() {
         return context.broker();
+    }
+
+    /** Throws a QUOTA_EXCEEDED refusal if the heap has no room for new state. */
+    public void admit(String what) {
+        Refusal refusal = broker().memory().admit(what);
+        if (refusal != null) {
+            throw refusal.asException();
+        }
     }
 
     public Clock clock() {

@@ -16,8 +16,10 @@ import io.mortise.protocol.rocketmq.grpc.wire.Settings;
 import io.mortise.protocol.rocketmq.grpc.wire.Status;
 import io.mortise.protocol.rocketmq.mapping.RocketMessage;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.protocol.ConnectedClient;
 import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
@@ -109,6 +111,10 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                 request.bytes().length
                         + messages.stream().mapToLong(each -> each.body().length).sum();
         sendingBytes += bytes;
+        Registration charged =
+                bytes > MemoryBudget.SMALL_BYTES
+                        ? services.broker().memory().charge(bytes)
+                        : () -> {};
         sender.send(
                 request.caller(),
                 topic,
@@ -117,12 +123,14 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                 new Sender.Outcome() {
                     @Override
                     public void sent(Sent sent) {
+                        charged.close();
                         sendingBytes -= bytes;
                         request.answer(response.apply(sent));
                     }
 
                     @Override
                     public void refused(Refusal refusal) {
+                        charged.close();
                         sendingBytes -= bytes;
                         request.answer(StatusException.statusOf(refusal));
                     }
@@ -150,6 +158,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                     new GrpcConnection(
                             ctx.channel(),
                             services.settings().maxMessageBytes() + ENVELOPE_BYTES,
+                            services.broker().memory(),
                             services.traffic().sentBytes()::add,
                             this::begin);
         }
@@ -249,6 +258,9 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                     sessions.size() < MOST_SESSIONS,
                     Code.TOO_MANY_REQUESTS,
                     "one connection has at most " + MOST_SESSIONS + " clients");
+            if (!sessions.isEmpty()) {
+                services.admit("another client on this connection");
+            }
             session =
                     new ClientSession(
                             services,

@@ -16,6 +16,7 @@ import io.mortise.protocol.rocketmq.session.Clients;
 import io.mortise.protocol.rocketmq.session.Member;
 import io.mortise.protocol.rocketmq.session.Rejection;
 import io.mortise.protocol.rocketmq.session.Request;
+import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
@@ -34,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 /** Clients come, stay and go; consumers find each other, and lock queues. */
 final class Heartbeats {
     private static final int MAX_NAME_CHARACTERS = 1024;
+    private static final int MAX_SUBSCRIPTIONS = 10_000;
 
     private final Remoting remoting;
     private final Services services;
@@ -107,6 +109,15 @@ final class Heartbeats {
         Map<String, Subscription> subscriptions = new HashMap<>();
         for (Fields data : consumer.objects("subscriptionDataSet")) {
             subscriptions.put(data.text("topic"), subscription(data));
+            if (subscriptions.size() > MAX_SUBSCRIPTIONS) {
+                throw new RefusedException(
+                        Reason.QUOTA_EXCEEDED,
+                        "a consumer of group '"
+                                + group.name()
+                                + "' has at most "
+                                + MAX_SUBSCRIPTIONS
+                                + " subscriptions; use several groups");
+            }
         }
         Member member = member(request, clientId, services.clock(), consumer, subscriptions);
         String retry = Names.RETRY + group.name();

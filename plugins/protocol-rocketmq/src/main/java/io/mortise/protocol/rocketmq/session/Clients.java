@@ -33,6 +33,9 @@ public final class Clients {
     private static final Logger LOG = LoggerFactory.getLogger(Clients.class);
     private static final int MAX_GROUPS_OF_CONNECTION = 10_000;
 
+    /** The groups of each kind that a connection may join however full the heap is. */
+    private static final int GROUPS_AT_FULL_HEAP = 32;
+
     /** As in RocketMQ; clients send a heartbeat every 30 seconds. */
     private static final long MAX_SILENT_MILLIS = 120_000;
 
@@ -45,7 +48,7 @@ public final class Clients {
      * Members by group and by connection. Reads by group take no lock; all else that of the outer
      * object.
      */
-    private static final class Memberships {
+    private final class Memberships {
         final Map<GroupId, Map<RemotingConnection, Member>> byGroup = new ConcurrentHashMap<>();
         final Map<RemotingConnection, Map<GroupId, Member>> byConnection = new HashMap<>();
 
@@ -56,6 +59,9 @@ public final class Clients {
                 throw new RefusedException(
                         Reason.QUOTA_EXCEEDED,
                         "a connection is in " + MAX_GROUPS_OF_CONNECTION + " groups at most");
+            }
+            if (own.size() >= GROUPS_AT_FULL_HEAP && !own.containsKey(group)) {
+                services.admit("another group of this connection");
             }
             own.put(group, member);
             return byGroup.computeIfAbsent(group, _ -> new ConcurrentHashMap<>())

@@ -60,6 +60,7 @@ public final class OffsetResets {
 
     /** A consumer's commit. */
     public synchronized void commit(GroupId group, Topic topic, int partition, long offset) {
+        offsets.admit(group, topic);
         Reset reset = untold(group, topic, partition);
         if (reset == null || !holds(group, topic, partition, reset)) {
             offsets.commit(group, topic, partition, offset);

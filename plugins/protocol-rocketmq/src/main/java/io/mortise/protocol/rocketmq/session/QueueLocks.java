@@ -15,22 +15,32 @@ public final class QueueLocks {
     /** Clients renew every 20 seconds, and give a queue up 30 seconds after they last did. */
     private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+    /** Locks of all groups, about 150 bytes each. */
+    static final int MAX_LOCKS = 100_000;
+
     private record Lease(String clientId, long sinceNanos) {}
 
     private final Clock clock;
+    private int count;
     private final Map<GroupId, Map<GroupOffsets.QueueId, Lease>> groups = new HashMap<>();
 
     public QueueLocks(Clock clock) {
         this.clock = clock;
     }
 
-    /** Takes or renews; false while another client has it. */
+    /** Takes or renews; false while another client has it, or there are too many locks. */
     public synchronized boolean lock(GroupId group, GroupOffsets.QueueId queue, String clientId) {
         Map<GroupOffsets.QueueId, Lease> leases =
                 groups.computeIfAbsent(group, _ -> new HashMap<>());
         Lease lease = leases.get(queue);
         if (lease != null && holds(lease) && !lease.clientId().equals(clientId)) {
             return false;
+        }
+        if (lease == null) {
+            if (count >= MAX_LOCKS) {
+                return false;
+            }
+            count++;
         }
         leases.put(queue, new Lease(clientId, clock.nanoTime()));
         return true;
@@ -40,8 +50,10 @@ public final class QueueLocks {
     public synchronized void unlock(GroupId group, GroupOffsets.QueueId queue, String clientId) {
         Map<GroupOffsets.QueueId, Lease> leases = groups.get(group);
         if (leases != null) {
+            int before = leases.size();
             leases.computeIfPresent(
                     queue, (_, lease) -> lease.clientId().equals(clientId) ? null : lease);
+            count -= before - leases.size();
         }
     }
 
@@ -53,6 +65,7 @@ public final class QueueLocks {
     public synchronized void forgetExpired() {
         groups.values().forEach(leases -> leases.values().removeIf(it -> !holds(it)));
         groups.values().removeIf(Map::isEmpty);
+        count = groups.values().stream().mapToInt(Map::size).sum();
     }
 
     private boolean holds(Lease lease) {

@@ -3,6 +3,7 @@
 package io.mortise.protocol.rocketmq.session;
 
 import io.mortise.connections.FrameAssembler;
+import io.mortise.connections.FrameReservation;
 import io.mortise.protocol.rocketmq.codec.Command;
 import io.mortise.protocol.rocketmq.codec.Frames;
 import io.mortise.protocol.rocketmq.codec.MalformedException;
@@ -12,6 +13,7 @@ import io.mortise.protocol.rocketmq.core.Listening;
 import io.mortise.protocol.rocketmq.core.QueueReaders;
 import io.mortise.protocol.rocketmq.core.Sender;
 import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.protocol.ConnectedClient;
@@ -49,7 +51,7 @@ import java.util.concurrent.TimeUnit;
  * end. Everything happens on its event loop, unless it says otherwise.
  */
 public final class RemotingConnection extends ChannelInboundHandlerAdapter
-        implements FrameAssembler.Frames, ConnectedClient {
+        implements FrameAssembler.Frames, FrameReservation.Reader, ConnectedClient {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingConnection.class);
 
     /** RocketMQ's own limit of a frame. */
@@ -79,7 +81,8 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
     private final Sender sender;
     private final QueueReaders readers;
     private final InetSocketAddress storeHost;
-    private final FrameAssembler assembler = new FrameAssembler();
+    private final FrameReservation memory;
+    private final FrameAssembler assembler;
     private final Map<Integer, CompletableFuture<Command>> calls = new HashMap<>();
     private final Set<Runnable> waits = new LinkedHashSet<>();
     private final Runnable flush = this::flush;
@@ -103,6 +106,8 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
         this.services = services;
         this.clients = clients;
         this.handler = handler;
+        this.memory = new FrameReservation(services.broker().memory(), loop(), this);
+        this.assembler = new FrameAssembler(memory);
         this.login = new Login(services.broker().security(), connection);
         this.sender = new Sender(services, loop(), this::resume);
         this.storeHost = storeHost(endpoint(), (InetSocketAddress) channel.localAddress());
@@ -203,10 +208,36 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
             reading = false;
         }
         paused = !accepts();
-        channel.config().setAutoRead(!paused);
+        if (!isHeldBack()) {
+            memory.releaseCompleted();
+        }
+        channel.config().setAutoRead(!paused && !memory.isWaiting());
+    }
+
+    /** Returns true while the broker has not taken what the client sent. */
+    private boolean isHeldBack() {
+        return verifying || sender.blocked();
+    }
+
+    @Override
+    public void memoryGranted() {
+        connection.extendFirstFrameTimeout();
+        if (!ending) {
+            read(Unpooled.EMPTY_BUFFER);
+        }
+    }
+
+    @Override
+    public void frameStalled(Refusal refusal) {
+        if (!isHeldBack()) {
+            disconnect(refusal.message());
+        }
     }
 
     private void resume() {
+        if (!reading && !isHeldBack()) {
+            memory.releaseCompleted();
+        }
         if (paused && !reading && accepts()) {
             paused = false;
             loop().execute(
@@ -414,7 +445,7 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
 
     private void sweep() {
         readers.closeIdle();
-        if (++silentSweeps > MAX_SILENT_SWEEPS) {
+        if (!memory.isWaiting() && ++silentSweeps > MAX_SILENT_SWEEPS) {
             disconnect("silent for two minutes");
         }
     }
@@ -476,5 +507,6 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
         clients.left(this);
         readers.close();
         assembler.release();
+        memory.release();
     }
 }

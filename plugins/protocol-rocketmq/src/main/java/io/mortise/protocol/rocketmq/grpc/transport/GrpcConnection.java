@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.grpc.transport;
 
+import io.mortise.connections.FrameReservation;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -50,21 +54,76 @@ public final class GrpcConnection {
     private final Channel channel;
     private final int mostRequestBytes;
     private final LongConsumer sentBytes;
+    private final MemoryBudget budget;
     private final Function<Call, CallListener> service;
     private final Http2ConnectionHandler http2;
     private final IntObjectMap<Stream> streams = new IntObjectHashMap<>();
     private final ChannelHandlerContext ctx;
     private final Runnable flush = this::flush;
     private boolean flushDue;
+
+    /** The calls that hold or await memory for a large request. */
+    private int reservingCalls;
+
     private long requestBytes;
     private long unsentBytes;
 
-    private static final class Stream {
+    private final class Stream implements FrameReservation.Reader {
         final RequestReader reader;
+        final FrameReservation memory;
         long requestBytes;
 
         Stream(RequestReader reader) {
             this.reader = reader;
+            this.memory = new FrameReservation(budget, channel.eventLoop(), this);
+        }
+
+        /** Reserves memory while a large request arrives, and releases it afterwards. */
+        void reserve() {
+            if (reader.call().ended()
+                    || reader.arrivedBytes() <= FrameReservation.UNRESERVED_BYTES) {
+                release();
+                return;
+            }
+            boolean begins = !memory.isActive();
+            memory.arriving(reader.declaredBytes(), reader.arrivedBytes());
+            if (begins && memory.isActive()) {
+                reservingCalls++;
+                if (memory.isWaiting() && reservingCalls > 1) {
+                    // Waiting stops the connection, so the other call could never end.
+                    refuse(
+                            "there is no memory for several large requests of one connection now;"
+                                    + " send this one again");
+                } else if (memory.isWaiting()) {
+                    channel.config().setAutoRead(false);
+                }
+            }
+        }
+
+        void release() {
+            if (memory.isActive()) {
+                boolean waited = memory.isWaiting();
+                memory.release();
+                if (--reservingCalls == 0 && waited) {
+                    memoryGranted();
+                }
+            }
+        }
+
+        private void refuse(String why) {
+            release();
+            reader.call().finish(GrpcStatus.RESOURCE_EXHAUSTED, why);
+            reader.discard();
+        }
+
+        @Override
+        public void memoryGranted() {
+            channel.config().setAutoRead(true);
+        }
+
+        @Override
+        public void frameStalled(Refusal refusal) {
+            refuse(refusal.message());
         }
     }
 
@@ -77,11 +136,13 @@ public final class GrpcConnection {
     public GrpcConnection(
             Channel channel,
             int mostRequestBytes,
+            MemoryBudget budget,
             LongConsumer sentBytes,
             Function<Call, CallListener> service) {
         this.channel = channel;
         this.mostRequestBytes = mostRequestBytes;
         this.sentBytes = sentBytes;
+        this.budget = budget;
         this.service = service;
         this.http2 = new Builder().handler(new Frames());
         http2.connection()
@@ -97,7 +158,8 @@ public final class GrpcConnection {
 
     /** Whether the client is so far behind with reading that it should be sent no more messages. */
     public boolean congested() {
-        return unsentBytes > MOST_WAITING_BYTES;
+        return unsentBytes > MOST_WAITING_BYTES
+                || (unsentBytes > MemoryBudget.SMALL_BYTES && budget.responseRoom() <= 0);
     }
 
     void write(int stream, Http2Headers headers, boolean last) {
@@ -114,10 +176,15 @@ public final class GrpcConnection {
         ByteBuf framed = ctx.alloc().ioBuffer(Call.PREFIX_BYTES + length);
         framed.writeByte(0).writeInt(length).writeBytes(message);
         unsentBytes += length;
+        Registration charged = budget.chargeResponse(length);
         sentBytes.accept(length);
         http2.encoder()
                 .writeData(ctx, stream, framed, 0, false, ctx.newPromise())
-                .addListener(_ -> unsentBytes -= length);
+                .addListener(
+                        _ -> {
+                            unsentBytes -= length;
+                            charged.close();
+                        });
         flushSoon();
     }
 
@@ -168,6 +235,7 @@ public final class GrpcConnection {
             call.finish(GrpcStatus.INTERNAL, "the broker failed; its log says why");
         }
         if (streams.containsKey(id)) {
+            stream.reserve();
             requestBytes += stream.reader.heldBytes() - stream.requestBytes;
             stream.requestBytes = stream.reader.heldBytes();
         }
@@ -177,6 +245,7 @@ public final class GrpcConnection {
         Stream stream = streams.remove(id);
         if (stream != null) {
             requestBytes -= stream.requestBytes;
+            stream.release();
             stream.reader.call().end();
         }
     }
@@ -239,7 +308,17 @@ public final class GrpcConnection {
                 Http2ConnectionDecoder decoder,
                 Http2ConnectionEncoder encoder,
                 Http2Settings settings) {
-            return new Http2ConnectionHandler(decoder, encoder, settings) {};
+            return new Http2ConnectionHandler(decoder, encoder, settings) {
+                @Override
+                public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+                    if (context.channel().config().isAutoRead()) {
+                        super.channelReadComplete(context);
+                    } else {
+                        flush(context); // the superclass would read on while a call waits for
+                        // memory
+                    }
+                }
+            };
         }
     }
 }

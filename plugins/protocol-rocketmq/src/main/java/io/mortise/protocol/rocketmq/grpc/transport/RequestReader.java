@@ -45,6 +45,22 @@ final class RequestReader {
         return (long) filled + lastBytes;
     }
 
+    /** Returns the declared length of the incomplete message. */
+    int declaredBytes() {
+        return (int) prefix;
+    }
+
+    /** Returns how much of the incomplete message has arrived. */
+    int arrivedBytes() {
+        return filled;
+    }
+
+    /** Frees the incomplete message of a call that has ended. */
+    void discard() {
+        message = NOTHING;
+        filled = 0;
+    }
+
     /** Takes the next bytes, which are borrowed. */
     void read(ByteBuf data) {
         while (data.isReadable() && !call.ended()) {

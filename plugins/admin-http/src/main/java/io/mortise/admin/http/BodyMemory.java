@@ -1,0 +1,175 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.admin.http;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.runtime.MemoryBudget;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Reserves memory for a large request body, from its first large part until the response. Reading
+ * stops while the reservation waits. A body that the heap could never hold is refused.
+ */
+final class BodyMemory extends ChannelDuplexHandler {
+    /** A body is in memory as bytes, as parsed JSON and as decoded messages. */
+    private static final int COPIES = 3;
+
+    /** Enough for a message of 16 MB in base64. */
+    private static final long MIN_JSON_LIMIT_BYTES = 24 << 20;
+
+    private final MemoryBudget budget;
+    private final int maxBodyBytes;
+    private final long maxHeapBytes;
+    private final Deque<Object> held = new ArrayDeque<>();
+    private MemoryBudget.@Nullable Reservation reservation;
+    private long limitBytes;
+    private long declaredBytes;
+    private long receivedBytes;
+    private boolean refused;
+
+    BodyMemory(MemoryBudget budget, int maxBodyBytes, long maxHeapBytes) {
+        this.budget = budget;
+        this.maxBodyBytes = maxBodyBytes;
+        this.maxHeapBytes = maxHeapBytes;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (!refused && message instanceof HttpRequest request) {
+            begin(context, request);
+        } else if (!refused && message instanceof HttpContent content) {
+            receive(context, content);
+        }
+        if (refused) {
+            ReferenceCountUtil.release(message);
+        } else if (isWaiting()) {
+            held.add(message);
+            context.channel().config().setAutoRead(false);
+        } else {
+            context.fireChannelRead(message);
+        }
+    }
+
+    private void begin(ChannelHandlerContext context, HttpRequest request) {
+        boolean upload = request.uri().startsWith("/api/v1/plugins");
+        limitBytes = upload ? maxHeapBytes / 3 : Math.max(MIN_JSON_LIMIT_BYTES, maxHeapBytes / 12);
+        declaredBytes =
+                request.decoderResult().isSuccess() ? HttpUtil.getContentLength(request, -1L) : 0;
+        receivedBytes = 0;
+        if (declaredBytes > limitBytes && declaredBytes <= maxBodyBytes) {
+            refuseSize(context); // WholeRequests refuses a body beyond maxBodyBytes
+        }
+    }
+
+    private void receive(ChannelHandlerContext context, HttpContent content) {
+        int bytes = content.content().readableBytes();
+        receivedBytes += bytes;
+        if (receivedBytes > limitBytes) {
+            refuseSize(context);
+            return;
+        }
+        if (reservation == null && receivedBytes > MemoryBudget.SMALL_BYTES) {
+            long expected = declaredBytes < 0 ? Math.min(limitBytes, maxBodyBytes) : declaredBytes;
+            reservation =
+                    budget.reserve(COPIES * expected, context.executor(), new Holder(context));
+        }
+        if (reservation != null) {
+            reservation.received(
+                    content instanceof LastHttpContent ? Long.MAX_VALUE : (long) COPIES * bytes);
+        }
+    }
+
+    private void refuseSize(ChannelHandlerContext context) {
+        refuse(
+                context,
+                HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                new Refusal(
+                        Reason.TOO_LARGE,
+                        "with this heap, the body of this request has at most "
+                                + limitBytes
+                                + " bytes. Split the request, or raise -Xmx in MORTISE_JAVA_OPTS;"
+                                + " the command line streams bundles of any size"));
+    }
+
+    private void refuse(ChannelHandlerContext context, HttpResponseStatus status, Refusal refusal) {
+        refused = true;
+        release();
+        Responses.send(
+                context, false, Responses.problem(status, refusal.reason(), refusal.message()));
+    }
+
+    private boolean isWaiting() {
+        return reservation != null && !reservation.isGranted();
+    }
+
+    /** The aggregator asks for more input whenever a body is incomplete. */
+    @Override
+    public void read(ChannelHandlerContext context) {
+        if (!isWaiting()) {
+            context.read();
+        }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        if (message instanceof HttpResponse response
+                && response.status().codeClass() != HttpStatusClass.INFORMATIONAL) {
+            release();
+        }
+        context.write(message, promise);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        release();
+    }
+
+    private void release() {
+        if (reservation != null) {
+            reservation.close();
+            reservation = null;
+        }
+        held.forEach(ReferenceCountUtil::release);
+        held.clear();
+    }
+
+    private final class Holder implements MemoryBudget.Holder {
+        private final ChannelHandlerContext context;
+
+        Holder(ChannelHandlerContext context) {
+            this.context = context;
+        }
+
+        @Override
+        public void granted() {
+            boolean whole = held.stream().anyMatch(LastHttpContent.class::isInstance);
+            while (!held.isEmpty()) {
+                context.fireChannelRead(held.remove());
+            }
+            if (!whole) { // else reading resumes after the response
+                context.channel().config().setAutoRead(true);
+            }
+        }
+
+        @Override
+        public void stalled(Refusal refusal) {
+            refuse(context, HttpResponseStatus.REQUEST_TIMEOUT, refusal);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connections;
+
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.MemoryBudget;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.Executor;
+
+/**
+ * Reserves memory for the large frame that a connection is receiving. The connection stops reading
+ * while it {@linkplain #isWaiting waits}, but keeps the bytes that were already on their way. Used
+ * on the connection's event loop.
+ */
+public final class FrameReservation implements MemoryBudget.Holder {
+    /**
+     * The largest read. Memory is reserved only beyond it, so that a declared length alone, or the
+     * tail of the read before a pause, reserves nothing.
+     */
+    public static final int UNRESERVED_BYTES = 64 * 1024;
+
+    private final MemoryBudget budget;
+    private final Executor loop;
+    private final Reader reader;
+    private MemoryBudget.@Nullable Reservation reservation;
+    private int reportedBytes;
+    private boolean complete;
+
+    /** The connection that receives the frames. */
+    public interface Reader {
+        /** Called when the wait has ended. The connection reads again. */
+        void memoryGranted();
+
+        /**
+         * Called when the frame arrives too slowly while others wait. The connection closes, unless
+         * it has stopped reading for a reason of its own.
+         */
+        void frameStalled(Refusal refusal);
+    }
+
+    public FrameReservation(MemoryBudget budget, Executor loop, Reader reader) {
+        this.budget = budget;
+        this.loop = loop;
+        this.reader = reader;
+    }
+
+    /**
+     * Reports how much of an incomplete frame has arrived.
+     *
+     * @return true if memory is reserved for the whole frame
+     */
+    public boolean arriving(int frameBytes, int arrivedBytes) {
+        if (frameBytes <= MemoryBudget.SMALL_BYTES || arrivedBytes <= UNRESERVED_BYTES) {
+            return false;
+        }
+        releaseCompleted();
+        if (reservation == null) {
+            reservation = budget.reserve(frameBytes, loop, this);
+        }
+        reservation.received(arrivedBytes - reportedBytes);
+        reportedBytes = arrivedBytes;
+        return reservation.isGranted();
+    }
+
+    /** Reports that the frame is whole. Its memory stays reserved until it is released. */
+    public void arrived() {
+        if (isWaiting()) {
+            release(); // the rest was in the socket when the client closed it
+            loop.execute(reader::memoryGranted);
+        } else if (reservation != null) {
+            reservation.received(Long.MAX_VALUE);
+            complete = true;
+        }
+    }
+
+    /** Returns true if the connection must not read. */
+    public boolean isWaiting() {
+        return reservation != null && !reservation.isGranted();
+    }
+
+    /** Returns true if memory is reserved or awaited. */
+    public boolean isActive() {
+        return reservation != null;
+    }
+
+    /** Hands over the reservation of the frame that has arrived, or returns null if it has none. */
+    public @Nullable Registration take() {
+        Registration taken = reservation;
+        reservation = null;
+        reportedBytes = 0;
+        complete = false;
+        return taken;
+    }
+
+    /** Releases the memory of a frame that has arrived. Call it when the broker has taken that. */
+    public void releaseCompleted() {
+        if (complete) {
+            release();
+        }
+    }
+
+    /** Releases the memory, or gives up waiting for it. */
+    public void release() {
+        Registration taken = take();
+        if (taken != null) {
+            taken.close();
+        }
+    }
+
+    @Override
+    public void granted() {
+        reader.memoryGranted();
+    }
+
+    @Override
+    public void stalled(Refusal refusal) {
+        if (!complete) {
+            reader.frameStalled(refusal);
+        }
+    }
+}

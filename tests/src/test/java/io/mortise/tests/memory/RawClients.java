@@ -1,0 +1,292 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** Clients that send exactly the requests that a test names, without retries. */
+final class RawClients {
+    private RawClients() {}
+
+    private static Socket connect(int port) throws IOException {
+        var socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(120_000);
+        socket.setTcpNoDelay(true);
+        return socket;
+    }
+
+    private static byte[] readFrame(Socket socket) throws IOException {
+        var in = new DataInputStream(socket.getInputStream());
+        return in.readNBytes(in.readInt());
+    }
+
+    /** Publishes at QoS 1 with MQTT 3.1.1, and returns when that is acknowledged. */
+    static void publishMqtt(int port, String topic, int bytes) throws IOException {
+        try (Socket socket = connect(port)) {
+            socket.getOutputStream().write("\20\14\0\4MQTT\4\2\0\0\0\0".getBytes(UTF_8));
+            assertThat(socket.getInputStream().readNBytes(4)).containsExactly(0x20, 2, 0, 0);
+            var head = new ByteArrayOutputStream();
+            head.write(0x32);
+            for (int left = 4 + topic.length() + bytes; left > 0; left >>= 7) {
+                head.write((left & 0x7F) | (left > 0x7F ? 0x80 : 0));
+            }
+            head.write(new byte[] {0, (byte) topic.length()});
+            head.write((topic + "\0\1").getBytes(UTF_8));
+            head.writeTo(socket.getOutputStream());
+            writeZeros(socket, bytes);
+            assertThat(socket.getInputStream().readNBytes(4)).containsExactly(0x40, 2, 0, 1);
+        }
+    }
+
+    static void writeZeros(Socket socket, int bytes) throws IOException {
+        byte[] zeros = new byte[65_536];
+        for (int left = bytes; left > 0; left -= zeros.length) {
+            socket.getOutputStream().write(zeros, 0, Math.min(left, zeros.length));
+        }
+    }
+
+    /** Sends one request of RocketMQ's remoting protocol, and returns its response. */
+    static RemotingCommand callRemoting(int port, int code, Map<String, String> fields, byte[] body)
+            throws Exception {
+        RemotingCommand request = RemotingCommand.createRequestCommand(code, null);
+        request.setExtFields(new HashMap<>(fields));
+        request.setBody(body);
+        try (Socket socket = connect(port)) {
+            socket.getOutputStream().write(request.encode().array());
+            return RemotingCommand.decode(readFrame(socket));
+        }
+    }
+
+    /** Sends a message by RocketMQ's remoting protocol. */
+    static void sendRemoting(int port, String topic, int bytes) throws Exception {
+        var fields =
+                Map.of(
+                        "producerGroup",
+                        "p",
+                        "topic",
+                        topic,
+                        "queueId",
+                        "0",
+                        "sysFlag",
+                        "0",
+                        "bornTimestamp",
+                        "1",
+                        "flag",
+                        "0");
+        RemotingCommand response = callRemoting(port, 10, fields, new byte[bytes]);
+        assertThat(response.getCode()).as(response.getRemark()).isZero();
+    }
+
+    /** The HTTP API with the admin token. */
+    record Http(HttpClient client, int port, Path data) {
+        HttpResponse<String> call(String method, String path, String body) {
+            try {
+                String token = Files.readString(data.resolve("admin.token")).strip();
+                var request =
+                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                                .version(HttpClient.Version.HTTP_1_1)
+                                .header("Authorization", "Bearer " + token)
+                                .method(
+                                        method,
+                                        HttpRequest.BodyPublishers.ofString(
+                                                body.replace('\'', '"')));
+                return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException(e);
+            }
+        }
+
+        HttpResponse<String> createTopic(String name, int partitions) {
+            return call(
+                    "POST",
+                    "/api/v1/topics",
+                    "{'name':'%s','partitions':%d,'configs':{'max.message.bytes':'33000000'}}"
+                            .formatted(name, partitions));
+        }
+
+        void publish(String topic, int bytes) {
+            var response =
+                    call(
+                            "POST",
+                            "/api/v1/messages",
+                            "{'topic':'%s','value':'%s'}".formatted(topic, "x".repeat(bytes)));
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        }
+
+        boolean hasMemoryAlarm() {
+            return call("GET", "/health/ready", "").body().contains("memory-pressure");
+        }
+
+        double metric(String name) {
+            return call("GET", "/metrics", "")
+                    .body()
+                    .lines()
+                    .filter(line -> line.startsWith(name + " "))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    /** One Kafka connection. Each method returns the error of its response. */
+    static final class Kafka implements AutoCloseable {
+        private final Socket socket;
+
+        Kafka(int port) throws IOException {
+            socket = connect(port);
+        }
+
+        /** Commits an offset of the first partitions without being a member. */
+        Errors commit(String group, String topic, int partitions, String metadata) {
+            var offsets =
+                    IntStream.range(0, partitions)
+                            .mapToObj(
+                                    it ->
+                                            new OffsetCommitRequestPartition()
+                                                    .setPartitionIndex(it)
+                                                    .setCommittedOffset(1)
+                                                    .setCommittedMetadata(metadata))
+                            .toList();
+            return call(
+                    new OffsetCommitRequestData()
+                            .setGroupId(group)
+                            .setTopics(
+                                    List.of(
+                                            new OffsetCommitRequestTopic()
+                                                    .setName(topic)
+                                                    .setPartitions(offsets))),
+                    8);
+        }
+
+        Errors join(String group, String member, String topic) {
+            return call(
+                    new ConsumerGroupHeartbeatRequestData()
+                            .setGroupId(group)
+                            .setMemberId(member)
+                            .setRebalanceTimeoutMs(60_000)
+                            .setSubscribedTopicNames(List.of(topic))
+                            .setTopicPartitions(List.of()),
+                    1);
+        }
+
+        Errors joinClassic(String group, int metadataBytes) {
+            var request =
+                    new JoinGroupRequestData()
+                            .setGroupId(group)
+                            .setProtocolType("consumer")
+                            .setSessionTimeoutMs(10_000)
+                            .setRebalanceTimeoutMs(10_000);
+            request.protocols()
+                    .add(
+                            new JoinGroupRequestData.JoinGroupRequestProtocol()
+                                    .setName("range")
+                                    .setMetadata(new byte[metadataBytes]));
+            return call(request, 7);
+        }
+
+        Errors initTransactions(String id) {
+            return call(
+                    new InitProducerIdRequestData()
+                            .setTransactionalId(id)
+                            .setTransactionTimeoutMs(60_000),
+                    4);
+        }
+
+        /** Writes the first record of an idempotent producer to partition 0. */
+        Errors produce(String topic, long producerId, byte[] value) {
+            var records =
+                    MemoryRecords.withIdempotentRecords(
+                            Compression.NONE, producerId, (short) 0, 0, new SimpleRecord(value));
+            var request = new ProduceRequestData().setAcks((short) -1);
+            request.topicData()
+                    .add(
+                            new TopicProduceData()
+                                    .setName(topic)
+                                    .setPartitionData(
+                                            List.of(
+                                                    new PartitionProduceData()
+                                                            .setRecords(records))));
+            return call(request, 11);
+        }
+
+        Errors call(ApiMessage message, int version) {
+            try {
+                RequestHeader header = send(message, version);
+                return AbstractResponse.parseResponse(ByteBuffer.wrap(readFrame(socket)), header)
+                        .errorCounts()
+                        .keySet()
+                        .stream()
+                        .filter(it -> it != Errors.NONE)
+                        .findFirst()
+                        .orElse(Errors.NONE);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        /** Sends a request and leaves its response unread. */
+        RequestHeader send(ApiMessage message, int version) throws IOException {
+            var header =
+                    new RequestHeader(ApiKeys.forId(message.apiKey()), (short) version, "raw", 1);
+            byte[] bytes =
+                    Utils.toArray(
+                            RequestUtils.serialize(
+                                    header.data(),
+                                    header.headerVersion(),
+                                    message,
+                                    (short) version));
+            socket.getOutputStream().write(ByteBuffer.allocate(4).putInt(bytes.length).array());
+            socket.getOutputStream().write(bytes);
+            return header;
+        }
+
+        @Override
+        public void close() throws IOException {
+            socket.close();
+        }
+    }
+}

@@ -102,6 +102,14 @@ final class HeapBudget {
         }
     }
 
+    /** As {@link #isFull}, for a request that may add state. */
+    boolean isFullForRequest() {
+        if (!full && !asked) {
+            asked = true;
+        }
+        return full;
+    }
+
     boolean isFull() {
         return full;
     }

@@ -81,6 +81,11 @@ topics:
 #    enabled: true
 #    limit: 1000                     # per tenant, and twice as many for names unlike the others; the rest goes to the catch-all topic `mqtt`
 
+# Messages that wait until they are due or committed. Beyond a limit, only that topic or tenant is refused.
+heldMessages:
+#  maxPerTopic: 20000000             # each message takes its size on disk, and 12 to 24 bytes of heap
+#  maxPerTenant: 100000000
+
 # Memory and housekeeping of the logs of this node.
 logs:
 #  directories: []                   # more directories for logs, each on a disk of its own, e.g. [/disk2/mortise, /disk3/mortise]; a new partition goes

@@ -5,6 +5,8 @@ package io.mortise.tests.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.kernel.held.HeldDirectory;
+import io.mortise.kernel.held.HeldLimits;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.OpenSecurity;
 import io.mortise.kernel.held.BrokerHeldMessages;
@@ -65,7 +67,8 @@ final class HeldMessagesTest {
             };
 
     private long lastProducerId;
-    private HeldMessages held;
+    private HeldLimits limits = new HeldLimits(1_000_000, 2_000_000, 64 << 20);
+    private BrokerHeldMessages held;
 
     /** A record of the topic. */
     private record Found(long number, long timestampMillis) {}
@@ -76,13 +79,14 @@ final class HeldMessagesTest {
         held = open();
     }
 
-    private HeldMessages open() {
+    private BrokerHeldMessages open() {
         var metrics = new TestMetrics();
         var postings = new Postings(storage.topics(), scheduler, new VolatileFileLayer(), metrics);
         return new BrokerHeldMessages(
                 new DeliveryServices(
                         storage.topics(), new OpenSecurity(), clock, scheduler, postings),
                 () -> CompletableFuture.completedFuture(++lastProducerId),
+                limits,
                 metrics);
     }
 
@@ -207,6 +211,94 @@ final class HeldMessagesTest {
         run(200);
         assertThat(numbers()).containsExactly(1L);
         assertThat(read(1)).hasSize(12_000);
+    }
+
+    private Topic addTopic(String name) {
+        storage.addTopic(name, 1);
+        run(100);
+        return Objects.requireNonNull(storage.topics().find(TenantId.DEFAULT, name));
+    }
+
+    private void holdMany(Topic topic, int count, long dueMillis) {
+        await(held.hold(OWNER, topic, 0, Collections.nCopies(count, message(0, dueMillis)), null));
+    }
+
+    @Test
+    void aTopicAtItsLimitLeavesRoomForOthersUpToTheLimitOfTheTenant() {
+        limits = new HeldLimits(10, 15, 64 << 20);
+        addTopic("other");
+        holdMany(topic(), 10, clock.wallMillis() + 60_000);
+        crash();
+        run(100);
+        Topic other = storage.topics().find(TenantId.DEFAULT, "other");
+        assertThatThrownBy(() -> hold(1, 0))
+                .hasMessageContainingAll("topic 't' has 10", "heldMessages.maxPerTopic");
+        holdMany(other, 5, HeldMessage.UNDECIDED);
+        assertThatThrownBy(() -> holdMany(other, 1, 0))
+                .hasMessageContainingAll("has 15", "heldMessages.maxPerTenant");
+
+        assertThat(await(held.directory().cancelAll(topic()))).isEqualTo(10);
+        holdMany(other, 5, HeldMessage.UNDECIDED);
+    }
+
+    @Test
+    void aTopicThatFillsTheIndexLeavesAReserveForOthers() {
+        limits = new HeldLimits(1_000_000, 1_000_000, 1_200_000);
+        addTopic("other");
+        crash();
+        run(100);
+        for (int i = 0; i < 10; i++) {
+            holdMany(topic(), 10_000, clock.wallMillis() + 60_000);
+        }
+        assertThatThrownBy(() -> hold(1, 0)).hasMessageContainingAll("topic 't'", "larger heap");
+        holdMany(storage.topics().find(TenantId.DEFAULT, "other"), 1_000, HeldMessage.UNDECIDED);
+    }
+
+    @Test
+    void aPartitionWithManyDueMessagesDoesNotHoldUpAnother() {
+        long due = clock.wallMillis() + 5_000;
+        for (int i = 0; i < 4; i++) {
+            holdMany(topic(), 10_000, due);
+        }
+        await(held.hold(OWNER, topic(), 1, message(7, due + 1)));
+        run(7_000);
+        assertThat(read(0)).hasSize(40_000);
+        assertThat(read(1).getFirst().timestampMillis()).isBetween(due + 1, due + 20);
+    }
+
+    @Test
+    void theDirectoryListsDelayedMessagesByDueTimeAndCancelsThem() {
+        long start = clock.wallMillis() + 5_000;
+        assertThat(await(held.directory().summaries())).isEmpty();
+        long third = hold(3, start + 2);
+        long first = await(held.hold(OWNER, topic(), 1, message(1, start)));
+        long second = hold(2, start);
+        long undecided = hold(4, HeldMessage.UNDECIDED);
+        HeldDirectory directory = held.directory();
+        assertThat(await(directory.summaries()))
+                .containsExactly(new HeldDirectory.Summary(topic(), 3, 1, start));
+
+        HeldDirectory.Page page = await(directory.list(topic(), null, 2, false));
+        assertThat(page.messages())
+                .containsExactly(
+                        new HeldDirectory.Delayed(first, 1, start, null),
+                        new HeldDirectory.Delayed(second, 0, start, null));
+        HeldDirectory.Page last = await(directory.list(topic(), page.next(), 2, true));
+        assertThat(last.next()).isNull();
+        assertThat(last.messages()).hasSize(1);
+        assertThat(last.messages().getFirst().content().message().value())
+                .isEqualTo(message(3, 0).value());
+
+        assertThat(await(directory.read(topic(), third)).id()).isEqualTo(third);
+        assertThat(await(directory.cancel(addTopic("other"), third))).isFalse();
+        assertThat(await(directory.cancel(topic(), undecided))).isFalse();
+        assertThat(await(directory.cancel(topic(), third))).isTrue();
+        holdMany(topic(), 10_000, start);
+        assertThat(await(directory.cancelAll(topic()))).isEqualTo(10_002);
+        crash();
+        run(6_000);
+        assertThat(numbers()).isEmpty();
+        assertThat(await(held.undecided(OWNER))).containsExactly(undecided);
     }
 
     /** Three senders repeat each message until it is acknowledged, and cancel some. */

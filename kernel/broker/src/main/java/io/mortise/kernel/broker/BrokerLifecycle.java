@@ -31,6 +31,7 @@ import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectoryIdentity;
 import io.mortise.kernel.held.BrokerHeldMessages;
+import io.mortise.kernel.held.HeldLimits;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataLog;
@@ -430,9 +431,15 @@ final class BrokerLifecycle implements AutoCloseable {
         CompletionStage<Void> positionsRead = positions.start();
         var transactions =
                 new Transactions(positions, metadata::allocateProducerIds, TRANSACTION_NANOS);
+        var heldLimits =
+                new HeldLimits(
+                        options.config().heldMessages().maxPerTopic(),
+                        options.config().heldMessages().maxPerTenant(),
+                        Runtime.getRuntime().maxMemory() / 2);
         var held =
                 opened(
-                        new BrokerHeldMessages(logged, transactions::producerId, metrics.kernel()),
+                        new BrokerHeldMessages(
+                                logged, transactions::producerId, heldLimits, metrics.kernel()),
                         BrokerHeldMessages::close);
         DeliveryServices services = logged.with(held);
         ConnectorRuntime connectors = openConnectors(positions, transactions);

@@ -41,9 +41,6 @@ import java.util.function.Supplier;
  * log is being read. The log is made when the first message is held. Any thread; nothing blocks.
  */
 public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
-    /** Each takes some 150 bytes of the heap. */
-    static final int MOST_MESSAGES = 1_000_000;
-
     private static final Logger LOG = LoggerFactory.getLogger(BrokerHeldMessages.class);
     private static final long MOST_BYTES_AT_ONCE = 32 << 20;
     private static final long MOST_UNWRITTEN_BYTES = 64 << 20;
@@ -51,6 +48,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
 
     private final DeliveryServices services;
     private final Supplier<CompletionStage<Long>> producerIds;
+    private final HeldLimits limits;
     private final Executor lane;
     private final Registration deletions;
     private final AtomicLong unwrittenBytes = new AtomicLong();
@@ -91,7 +89,9 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     public BrokerHeldMessages(
             DeliveryServices services,
             Supplier<CompletionStage<Long>> producerIds,
+            HeldLimits limits,
             Metrics metrics) {
+        this.limits = limits;
         this.services = services;
         this.producerIds = producerIds;
         this.lane = new SerialExecutor(services.scheduler()::execute);
@@ -105,9 +105,14 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         }
     }
 
+    /** Returns the view of the administration. */
+    public HeldDirectory directory() {
+        return new HeldDirectory(this, services.topics());
+    }
+
     private double size() {
         Holding now = holding;
-        return now == null ? 0 : now.size();
+        return now == null ? 0 : now.index().size();
     }
 
     private boolean any() {
@@ -130,20 +135,27 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         long now = services.clock().wallMillis();
         List<Stored> stored = messages.stream().map(it -> new Stored(owner, to, now, it)).toList();
         unwrittenBytes.addAndGet(bytes);
-        CompletableFuture<Long> answer = call(holding -> hold(holding, stored, once));
+        CompletableFuture<Long> answer = call(holding -> hold(holding, topic, stored, once));
         answer.whenComplete((_, _) -> unwrittenBytes.addAndGet(-bytes));
         return answer;
     }
 
-    private static CompletionStage<Long> hold(
-            Holding holding, List<Stored> messages, @Nullable Once once) {
+    private CompletionStage<Long> hold(
+            Holding holding, Topic topic, List<Stored> messages, @Nullable Once once) {
         if (once != null && holding.knows(once)) {
             return holding.durable().thenApply(_ -> -1L);
         }
-        if (holding.size() + messages.size() > MOST_MESSAGES) {
+        if (services.topics().find(topic.id()) == null) {
             throw new RefusedException(
-                    Reason.QUOTA_EXCEEDED,
-                    "at most " + MOST_MESSAGES + " messages wait until they are due or committed");
+                    Reason.UNKNOWN_TOPIC, "topic '" + topic.name() + "' was deleted");
+        }
+        long undecided =
+                messages.stream()
+                        .filter(it -> it.message().dueMillis() == HeldMessage.UNDECIDED)
+                        .count();
+        Refusal refusal = limits.refusal(holding.index(), topic, messages.size(), undecided);
+        if (refusal != null) {
+            throw refusal.asException();
         }
         return holding.hold(messages, once);
     }
@@ -208,42 +220,12 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
 
     @Override
     public CompletionStage<Boolean> cancel(String owner, long id) {
-        return ifAny(
-                false,
-                holding -> {
-                    Entry entry = holding.find(owner, id);
-                    boolean inTime = entry != null && !entry.leaving;
-                    if (inTime) {
-                        holding.drop(entry);
-                    }
-                    return holding.durable().thenApply(_ -> inTime);
-                });
+        return ifAny(false, holding -> holding.cancel(holding.find(owner, id)));
     }
 
     @Override
     public CompletionStage<@Nullable Held> read(String owner, long id) {
-        return ifAny(
-                null,
-                holding -> {
-                    Entry entry = holding.find(owner, id);
-                    return entry == null
-                            ? completedFuture(null)
-                            : holding.durable()
-                                    .thenCompose(_ -> holding.read(List.of(id)))
-                                    .thenApply(found -> held(entry, found.get(id)));
-                });
-    }
-
-    private @Nullable Held held(Entry entry, @Nullable Stored stored) {
-        Topic topic = services.topics().find(entry.partition.topic());
-        if (topic == null || stored == null) {
-            return null;
-        }
-        HeldMessage it = stored.message();
-        var now =
-                new HeldMessage(
-                        it.key(), it.value(), it.headers(), it.brokerBuilt(), entry.dueMillis);
-        return new Held(entry.id, topic, entry.partition.index(), stored.heldMillis(), now);
+        return ifAny(null, holding -> holding.content(holding.find(owner, id)));
     }
 
     @Override
@@ -251,13 +233,13 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         return ifAny(
                 List.of(),
                 holding -> {
-                    List<Long> ids = holding.undecided(owner);
+                    List<Long> ids = holding.index().undecided(owner);
                     return holding.durable().thenApply(_ -> ids);
                 });
     }
 
     /** A question makes no log. */
-    private <T extends @Nullable Object> CompletionStage<T> ifAny(
+    <T extends @Nullable Object> CompletionStage<T> ifAny(
             T otherwise, Function<Holding, CompletionStage<T>> work) {
         return any() ? call(work) : completedFuture(otherwise);
     }

@@ -5,39 +5,92 @@ package io.mortise.kernel.held;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.spi.broker.HeldMessage;
 
-import java.util.Comparator;
+/**
+ * What the index knows about one held message at the moment of a look-up.
+ *
+ * @param id also the offset of its record in the log of held messages
+ * @param bits the value in the {@link IdTable} of its partition. From the top: the sign, leaving 1,
+ *     due time 43, owner 10, size 7, broker-built 1, decided 1. Messages are therefore ranked by
+ *     due time, followed by the undecided ones and then by those that are leaving.
+ */
+record Entry(long id, PartitionKey partition, long bits) {
+    static final int RANK_SHIFT = 19;
+    static final int MAX_OWNERS = 1 << 10;
 
-/** What is in memory of one held message. */
-final class Entry {
-    /** The order in which they are appended. */
-    static final Comparator<Entry> BY_DUE_TIME =
-            Comparator.<Entry>comparingLong(it -> it.dueMillis).thenComparingLong(it -> it.id);
+    /** The rank of an undecided message. Lower ranks are due times, which reach the year 2248. */
+    static final long UNDECIDED_RANK = (1L << 43) - 1;
 
-    /** Also the offset of its record in the log of held messages. */
-    final long id;
+    private static final long LEAVING = 1L << 62;
+    private static final int OWNER_SHIFT = 9;
+    private static final int SIZE_SHIFT = 2;
+    private static final int SIZE_MASK = 0x7F;
+    private static final long BROKER_BUILT = 2;
+    private static final long DECIDED = 1;
 
-    final String owner;
-    final PartitionKey partition;
-    final int bytes;
-    final boolean brokerBuilt;
-    long dueMillis;
+    /** Returns the bits of a message that has just been held. */
+    static long bits(long dueMillis, int owner, int bytes, boolean brokerBuilt) {
+        return (rank(dueMillis) << RANK_SHIFT)
+                | ((long) owner << OWNER_SHIFT)
+                | ((long) sizeCode(bytes) << SIZE_SHIFT)
+                | (brokerBuilt ? BROKER_BUILT : 0);
+    }
 
-    /** Whether the log has a decision on it. */
-    boolean decided;
+    private static long rank(long dueMillis) {
+        return dueMillis == HeldMessage.UNDECIDED
+                ? UNDECIDED_RANK
+                : Math.clamp(dueMillis, 0, UNDECIDED_RANK - 1);
+    }
 
-    /** Whether it is on its way into its partition: too late to cancel. */
-    boolean leaving;
+    /** Encodes a size as an exponent and the two bits behind the leading one. */
+    private static int sizeCode(int bytes) {
+        int size = Math.max(bytes, 4);
+        int exponent = Integer.SIZE - 3 - Integer.numberOfLeadingZeros(size);
+        return (exponent << 2) | ((size >>> exponent) & 3);
+    }
 
-    Entry(long id, String owner, PartitionKey partition, int bytes, HeldMessage message) {
-        this.id = id;
-        this.owner = owner;
-        this.partition = partition;
-        this.bytes = bytes;
-        this.brokerBuilt = message.brokerBuilt();
-        this.dueMillis = message.dueMillis();
+    /** Returns the size of its record, rounded up by at most a quarter. */
+    long bytes() {
+        int code = (int) (bits >>> SIZE_SHIFT) & SIZE_MASK;
+        return (5L + (code & 3)) << (code >>> 2);
+    }
+
+    long dueMillis() {
+        long due = (bits >>> RANK_SHIFT) & UNDECIDED_RANK;
+        return due == UNDECIDED_RANK ? HeldMessage.UNDECIDED : due;
+    }
+
+    int owner() {
+        return (int) (bits >>> OWNER_SHIFT) & (MAX_OWNERS - 1);
+    }
+
+    boolean brokerBuilt() {
+        return (bits & BROKER_BUILT) != 0;
     }
 
     boolean undecided() {
-        return dueMillis == HeldMessage.UNDECIDED;
+        return dueMillis() == HeldMessage.UNDECIDED;
+    }
+
+    /** Returns true if the log has a decision record for it. */
+    boolean decided() {
+        return (bits & DECIDED) != 0;
+    }
+
+    /** Returns true if it is being appended to its partition, and can no longer be cancelled. */
+    boolean leaving() {
+        return (bits & LEAVING) != 0;
+    }
+
+    /** Returns true if it has a due time and is not leaving. */
+    boolean delayed() {
+        return bits >>> RANK_SHIFT < UNDECIDED_RANK;
+    }
+
+    long bitsWhenLeaving() {
+        return bits | LEAVING;
+    }
+
+    long bitsWhenDecided(long dueMillis) {
+        return (bits & ((1L << RANK_SHIFT) - 1)) | (rank(dueMillis) << RANK_SHIFT) | DECIDED;
     }
 }

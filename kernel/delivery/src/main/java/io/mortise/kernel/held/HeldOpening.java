@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.held;
 
+import io.mortise.spi.broker.Topics;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.state.LogScan;
@@ -36,13 +37,17 @@ final class HeldOpening {
                     "segment.bytes", "16777216",
                     "max.message.bytes", "104857600");
 
-    private final HeldState state = new HeldState();
+    private final HeldState state;
     private @Nullable Refusal unreadable;
 
     /** What the log said under a leader epoch. */
     record Opened(Partition partition, int epoch, HeldState state) {}
 
-    private HeldOpening() {}
+    private HeldOpening(Topics topics) {
+        state =
+                new HeldState(
+                        new HeldIndex(id -> topics.find(id) instanceof Topic it ? it.tenant() : null));
+    }
 
     /** Fails with a {@link RefusedException}; as UNSUPPORTED if another try is of no use. */
     static CompletionStage<Opened> open(DeliveryServices services) {
@@ -53,7 +58,7 @@ final class HeldOpening {
                         : services.topics()
                                 .create(new TopicSpec(TenantId.DEFAULT, TOPIC, 1, CONFIGS, true));
         return there.thenCompose(
-                topic -> topic.opened().thenCompose(_ -> new HeldOpening().read(services, topic)));
+                topic -> topic.opened().thenCompose(_ -> new HeldOpening(services.topics()).read(services, topic)));
     }
 
     private CompletionStage<Opened> read(DeliveryServices services, Topic topic) {

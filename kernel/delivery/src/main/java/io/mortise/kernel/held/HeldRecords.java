@@ -33,7 +33,20 @@ final class HeldRecords {
     private HeldRecords() {}
 
     /** A message, and where it is to go. */
-    record Stored(String owner, PartitionKey partition, long heldMillis, HeldMessage message) {}
+    record Stored(String owner, PartitionKey partition, long heldMillis, HeldMessage message) {
+        Envelope envelope() {
+            return new Envelope(
+                    owner, partition, heldMillis, message.dueMillis(), message.brokerBuilt());
+        }
+    }
+
+    /** The fields of a message's record that precede its content. */
+    record Envelope(
+            String owner,
+            PartitionKey partition,
+            long heldMillis,
+            long dueMillis,
+            boolean brokerBuilt) {}
 
     /** The batch that is being appended to a partition, as its producer state will know it. */
     record Append(PartitionKey partition, long producerId, int sequence, List<Long> ids) {}
@@ -50,7 +63,7 @@ final class HeldRecords {
     }
 
     static long id(String key) {
-        return Long.parseLong(key.substring(1));
+        return Long.parseLong(key, 1, key.length(), 10);
     }
 
     static String appendKey(PartitionKey partition) {
@@ -83,20 +96,20 @@ final class HeldRecords {
         return out;
     }
 
+    static Envelope envelope(ByteBuf in) {
+        return new Envelope(
+                text(version(in)), partition(in), in.readLong(), in.readLong(), in.readBoolean());
+    }
+
     static Stored stored(ByteBuf in) {
-        version(in);
-        String owner = text(in);
-        PartitionKey partition = partition(in);
-        long held = in.readLong();
-        long due = in.readLong();
-        boolean brokerBuilt = in.readBoolean();
+        Envelope it = envelope(in);
         byte[] key = bytes(in);
         List<Property> headers = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             headers.add(new Property(text(in), bytes(in)));
         }
-        return new Stored(
-                owner, partition, held, new HeldMessage(key, bytes(in), headers, brokerBuilt, due));
+        var message = new HeldMessage(key, bytes(in), headers, it.brokerBuilt, it.dueMillis);
+        return new Stored(it.owner, it.partition, it.heldMillis, message);
     }
 
     static ByteBuf encodeDecision(long dueMillis) {

@@ -17,8 +17,7 @@ import java.util.function.Function;
 
 /** What the log of held messages adds up to, without their bytes. Used by one thread at a time. */
 final class HeldState {
-    /** In the order of their ids. */
-    final LinkedHashMap<Long, Entry> entries = new LinkedHashMap<>();
+    final HeldIndex index;
 
     /** By key, the one that was used last at the end. */
     final LinkedHashMap<String, Source> sources = new LinkedHashMap<>();
@@ -26,21 +25,8 @@ final class HeldState {
     /** By key: those that a crash left under way. */
     final Map<String, Append> appends = new HashMap<>();
 
-    /** So that entries share them. */
-    private final Map<String, String> owners = new HashMap<>();
-
-    private final Map<PartitionKey, PartitionKey> partitions = new HashMap<>();
-
-    Entry add(long id, Stored stored, int bytes) {
-        var entry =
-                new Entry(
-                        id,
-                        owners.computeIfAbsent(stored.owner(), Function.identity()),
-                        partitions.computeIfAbsent(stored.partition(), Function.identity()),
-                        bytes,
-                        stored.message());
-        entries.put(id, entry);
-        return entry;
+    HeldState(HeldIndex index) {
+        this.index = index;
     }
 
     /**
@@ -49,7 +35,7 @@ final class HeldState {
      * @param end of the log
      */
     long firstNeeded(long end) {
-        long first = entries.isEmpty() ? end : entries.firstEntry().getKey();
+        long first = index.firstId(end);
         return sources.isEmpty()
                 ? first
                 : Math.min(first, sources.firstEntry().getValue().offset());
@@ -63,18 +49,16 @@ final class HeldState {
     void replay(String key, @Nullable ByteBuf value, long offset) {
         switch (key.charAt(0)) {
             case HeldRecords.MESSAGE -> {
-                if (value == null) {
-                    entries.remove(HeldRecords.id(key));
-                } else {
+                if (value != null) {
                     int bytes = value.readableBytes();
-                    add(HeldRecords.id(key), HeldRecords.stored(value), bytes);
+                    index.add(HeldRecords.id(key), HeldRecords.envelope(value), bytes);
+                } else if (index.find(HeldRecords.id(key)) instanceof Entry entry) {
+                    index.remove(entry);
                 }
             }
             case HeldRecords.DECISION -> {
-                Entry entry = entries.get(HeldRecords.id(key));
-                if (entry != null && value != null) {
-                    entry.dueMillis = HeldRecords.decision(value);
-                    entry.decided = true;
+                if (value != null && index.find(HeldRecords.id(key)) instanceof Entry entry) {
+                    index.decide(entry, HeldRecords.decision(value));
                 }
             }
             case HeldRecords.APPEND ->

@@ -2,6 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.held;
 
+import io.mortise.spi.broker.HeldMessages.Held;
+import io.mortise.spi.broker.HeldMessage;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Reason;
+import io.mortise.spi.TopicId;
+import java.util.HashSet;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.held.HeldRecords.Append;
@@ -39,16 +45,6 @@ final class Holding {
     private static final int REMEMBERED_NUMBERS = 8;
     private static final int REMEMBERED_SOURCES = 100_000;
     private static final long REMEMBERED_MILLIS = TimeUnit.DAYS.toMillis(1);
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    /** So often somebody looks whether the clock was set. */
-    private static final long LOOK_MILLIS = 1_000;
-
-    /**
-     * The least time between two turns. A batch costs two forces and four records whatever it
-     * holds, so what becomes due in quick succession leaves together.
-     */
-    private static final long GATHER_MILLIS = 10;
 
     private final DeliveryServices services;
     private final Supplier<CompletionStage<Long>> producerIds;
@@ -57,14 +53,12 @@ final class Holding {
     private final Partition partition;
     private final HeldLog log;
     private final HeldState state;
+    private final HeldIndex index;
+    private final Outlets outlets;
 
-    /** Those with a due time that are not leaving. */
-    private final TreeSet<Entry> timed = new TreeSet<>(Entry.BY_DUE_TIME);
+    /** Deleted topics whose messages are being dropped. */
+    private final Set<TopicId> purging = new HashSet<>();
 
-    private final Map<PartitionKey, Outlet> outlets = new HashMap<>();
-    private @Nullable Registration timer;
-    private long timerMillis = Long.MAX_VALUE;
-    private long turnedMillis;
     private boolean closed;
 
     Holding(
@@ -81,6 +75,8 @@ final class Holding {
         this.partition = partition;
         this.log = log;
         this.state = state;
+        this.index = state.index;
+        this.outlets = new Outlets(this, services.scheduler());
     }
 
     private void unlessClosed(Runnable task) {
@@ -93,28 +89,30 @@ final class Holding {
     void start() {
         for (Append append : state.appends.values()) {
             List<Entry> entries =
-                    append.ids().stream().map(state.entries::get).filter(Objects::nonNull).toList();
+                    append.ids().stream().map(index::find).filter(Objects::nonNull).toList();
             if (!entries.isEmpty()) {
-                outlet(append.partition()).resume(append, entries);
+                outlets.of(append.partition()).resume(append, entries);
             }
         }
         state.appends.clear();
-        state.entries.values().stream()
-                .filter(entry -> !entry.undecided() && !entry.leaving)
-                .forEach(timed::add);
+        for (TopicId topic : index.topics()) {
+            index.partitions(topic).forEach(outlets::schedule);
+        }
         dropOfDeletedTopics();
-        turn();
     }
 
     void close() {
         closed = true;
-        if (timer != null) {
-            timer.close();
-        }
+        outlets.stopTimer();
     }
 
-    int size() {
-        return state.entries.size();
+    HeldIndex index() {
+        return index;
+    }
+
+    /** Returns a number above every id that was given so far. */
+    long nextId() {
+        return log.nextOffset();
     }
 
     /** Whether a call was made before. */
@@ -128,17 +126,37 @@ final class Holding {
         return log.commit();
     }
 
-    /** Completes with the first id. */
+    /** Runs {@code next} on the lane when all that was noted so far is durable. */
+    void whenDurable(Runnable next, Consumer<Throwable> onFailure) {
+        log.commit()
+                .whenCompleteAsync(
+                        (_, failure) -> {
+                            if (failure != null) {
+                                onFailure.accept(failure);
+                            } else if (closed) {
+                                onFailure.accept(
+                                        new RefusedException(
+                                                Reason.NOT_READY,
+                                                "the log of held messages was closed; try again"));
+                            } else {
+                                next.run();
+                            }
+                        },
+                        always);
+    }
+
+    /** Holds messages for one partition, and completes with the first id. */
     CompletableFuture<Long> hold(List<Stored> messages, @Nullable Once once) {
         long now = nowMillis();
         long first = log.nextOffset();
         for (Stored stored : messages) {
             ByteBuf value = HeldRecords.encode(stored);
-            Entry entry = state.add(log.nextOffset(), stored, value.readableBytes());
-            log.add(now, HeldRecords.key(HeldRecords.MESSAGE, entry.id), value);
-            if (!entry.undecided()) {
-                time(entry);
-            }
+            long id = log.nextOffset();
+            index.add(id, stored.envelope(), value.readableBytes());
+            log.add(now, HeldRecords.key(HeldRecords.MESSAGE, id), value);
+        }
+        if (!messages.isEmpty()) {
+            outlets.schedule(messages.getFirst().partition());
         }
         if (once != null) {
             remember(once, now);
@@ -170,94 +188,49 @@ final class Holding {
     }
 
     @Nullable Entry find(String owner, long id) {
-        Entry entry = state.entries.get(id);
-        return entry != null && entry.owner.equals(owner) ? entry : null;
-    }
-
-    List<Long> undecided(String owner) {
-        return state.entries.values().stream()
-                .filter(entry -> entry.undecided() && entry.owner.equals(owner))
-                .map(entry -> entry.id)
-                .sorted()
-                .toList();
+        Entry entry = index.find(id);
+        return entry != null && index.isOwner(owner, entry) ? entry : null;
     }
 
     /** Gives an undecided one its time. */
     void decide(Entry entry, long dueMillis) {
-        entry.dueMillis = Math.max(dueMillis, nowMillis()); // in the order of decisions
-        entry.decided = true;
+        long now = nowMillis();
+        long due = Math.max(dueMillis, now); // in the order of decisions
+        index.decide(entry, due);
         log.add(
-                nowMillis(),
-                HeldRecords.key(HeldRecords.DECISION, entry.id),
-                HeldRecords.encodeDecision(entry.dueMillis));
-        time(entry);
+                now,
+                HeldRecords.key(HeldRecords.DECISION, entry.id()),
+                HeldRecords.encodeDecision(due));
+        outlets.schedule(entry.partition());
+    }
+
+    /** Drops a message unless it is null or leaving, and completes with whether it did. */
+    CompletableFuture<Boolean> cancel(@Nullable Entry entry) {
+        boolean inTime = entry != null && !entry.leaving();
+        if (entry != null && inTime) {
+            drop(entry);
+        }
+        return durable().thenApply(_ -> inTime);
     }
 
     /** Forgets one. */
     void drop(Entry entry) {
-        timed.remove(entry);
-        state.entries.remove(entry.id);
-        log.add(nowMillis(), HeldRecords.key(HeldRecords.MESSAGE, entry.id), null);
-        if (entry.decided) {
-            log.add(nowMillis(), HeldRecords.key(HeldRecords.DECISION, entry.id), null);
+        long now = nowMillis();
+        index.remove(entry);
+        log.add(now, HeldRecords.key(HeldRecords.MESSAGE, entry.id()), null);
+        if (entry.decided()) {
+            log.add(now, HeldRecords.key(HeldRecords.DECISION, entry.id()), null);
         }
     }
 
     void dropOfDeletedTopics() {
-        for (Entry entry : List.copyOf(state.entries.values())) {
-            if (!entry.leaving && topic(entry.partition) == null) {
-                drop(entry);
-                log.commit();
+        outlets.removeDeleted();
+        for (TopicId topic : index.topics()) {
+            if (services.topics().find(topic) == null && purging.add(topic)) {
+                Purge.run(this, topic, entry -> !entry.leaving())
+                        .thenRun(() -> purging.remove(topic));
             }
         }
-        outlets.keySet().removeIf(key -> topic(key) == null);
-    }
-
-    private void time(Entry entry) {
-        timed.add(entry);
-        if (entry.dueMillis < timerMillis) {
-            arm();
-        }
-    }
-
-    private void arm() {
-        if (timer != null) {
-            timer.close();
-            timer = null;
-        }
-        timerMillis = timed.isEmpty() ? Long.MAX_VALUE : timed.first().dueMillis;
-        long now = nowMillis();
-        long gathering = Math.min(turnedMillis + GATHER_MILLIS - now, GATHER_MILLIS);
-        long wait = Math.clamp(Math.max(timerMillis - now, gathering), 0, LOOK_MILLIS);
-        if (wait == 0) {
-            lane.execute(this::turn);
-        } else if (!timed.isEmpty()) {
-            timer =
-                    services.scheduler()
-                            .schedule(
-                                    () -> lane.execute(this::turn),
-                                    TimeUnit.MILLISECONDS.toNanos(wait));
-        }
-    }
-
-    private void turn() {
-        long now = nowMillis();
-        Set<Outlet> fed = new LinkedHashSet<>();
-        while (!timed.isEmpty() && timed.first().dueMillis <= now) {
-            Entry entry = timed.removeFirst();
-            Outlet outlet = outlet(entry.partition);
-            outlet.add(entry);
-            fed.add(outlet);
-        }
-        if (!fed.isEmpty()) {
-            turnedMillis = now;
-        }
-        fed.forEach(Outlet::next);
-        arm();
-    }
-
-    private Outlet outlet(PartitionKey of) {
-        return outlets.computeIfAbsent(of, key -> new Outlet(this, key));
     }
 
     /** Notes a batch that is about to be appended, and runs {@code then} when that is durable. */
@@ -271,6 +244,11 @@ final class Holding {
         entries.forEach(this::drop);
         log.add(nowMillis(), HeldRecords.appendKey(to), null);
         forgetOldSources(nowMillis());
+        trim();
+    }
+
+    /** Lets the log go of the records that nothing needs any more. */
+    void trim() {
         log.commit();
         log.keepFrom(state.firstNeeded(log.nextOffset()));
     }
@@ -280,24 +258,54 @@ final class Holding {
         return HeldReader.read(partition, always, services.scheduler(), ids);
     }
 
+    /** Reads a message; completes with null if {@code entry} is null or the message has left. */
+    CompletableFuture<@Nullable Held> content(@Nullable Entry entry) {
+        return entry == null
+                ? CompletableFuture.completedFuture(null)
+                : contents(List.of(entry)).thenApply(found -> found.get(entry.id()));
+    }
+
+    /** Reads those of the messages that are still held, with their current due times. */
+    CompletableFuture<Map<Long, Held>> contents(List<Entry> entries) {
+        return durable()
+                .thenCompose(_ -> read(entries.stream().map(Entry::id).toList()))
+                .thenApply(this::stillHeld);
+    }
+
+    private Map<Long, Held> stillHeld(Map<Long, Stored> found) {
+        Map<Long, Held> held = new HashMap<>();
+        found.forEach(
+                (id, stored) -> {
+                    Entry entry = index.find(id);
+                    Topic topic = topic(stored.partition());
+                    if (entry != null && topic != null) {
+                        held.put(id, held(entry, topic, stored));
+                    }
+                });
+        return held;
+    }
+
+    private static Held held(Entry entry, Topic topic, Stored stored) {
+        HeldMessage it = stored.message();
+        long due = entry.decided() ? entry.dueMillis() : it.dueMillis();
+        var now = new HeldMessage(it.key(), it.value(), it.headers(), it.brokerBuilt(), due);
+        return new Held(entry.id(), topic, entry.partition().index(), stored.heldMillis(), now);
+    }
+
     CompletionStage<Long> producerId() {
         return producerIds.get();
     }
 
-    /** Goes on with what a stage gives, or after a pause with {@code again} if it fails. */
-    <T> void then(CompletionStage<T> stage, Consumer<T> next, Runnable again) {
+    /** Continues on the lane with the value of a stage, or with {@code onFailure}. */
+    <T> void then(CompletionStage<T> stage, Consumer<T> next, Runnable onFailure) {
         stage.whenComplete(
-                (value, failed) -> {
-                    if (failed == null) {
-                        lane.execute(() -> next.accept(value));
-                    } else {
-                        later(again);
-                    }
-                });
+                (value, failed) ->
+                        lane.execute(failed == null ? () -> next.accept(value) : onFailure));
     }
 
-    void later(Runnable task) {
-        services.scheduler().schedule(() -> lane.execute(task), PAUSE_NANOS);
+    void later(Runnable task, long millis) {
+        services.scheduler()
+                .schedule(() -> lane.execute(task), TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     /** Runs nothing once this is closed. */

@@ -34,59 +34,130 @@ final class Outlet {
     private static final Logger LOG = LoggerFactory.getLogger(Outlet.class);
     private static final int FULL_BYTES = 256 * 1024;
 
+    /** A batch counts as at least this size, because whole batches of the log are read for it. */
+    private static final int MIN_ACTIVE_BYTES = 32 * 1024;
+
+    private static final long MIN_PAUSE_MILLIS = 100;
+    private static final long MAX_PAUSE_MILLIS = 2_000;
+
     private final Holding holding;
+    private final Outlets outlets;
     private final PartitionKey partition;
-    private final ArrayDeque<Entry> due = new ArrayDeque<>();
 
     /** What is under way; empty if nothing is. */
     private List<Entry> batch = List.of();
 
+    private boolean idle = true;
+    private boolean announced;
+    private long activeBytes;
+    private long pauseMillis = MIN_PAUSE_MILLIS;
     private long producerId = -1;
     private int sequence;
     private boolean warned;
 
-    Outlet(Holding holding, PartitionKey partition) {
+    Outlet(Holding holding, Outlets outlets, PartitionKey partition) {
         this.holding = holding;
+        this.outlets = outlets;
         this.partition = partition;
     }
 
-    /** To be appended behind what was added before; see {@link #next}. */
-    void add(Entry entry) {
-        entry.leaving = true;
-        due.add(entry);
+    PartitionKey partition() {
+        return partition;
+    }
+
+    /** Returns true if it neither has a batch nor waits for room to begin one. */
+    boolean idle() {
+        return idle;
     }
 
     /** Goes on with what a crash left under way. */
     void resume(Append append, List<Entry> entries) {
-        entries.forEach(entry -> entry.leaving = true);
+        entries.forEach(holding.index()::markLeaving);
         batch = entries;
+        announced = true;
         producerId = append.producerId();
         sequence = append.sequence();
-        read();
+        wake();
     }
 
-    /** Begins with the next batch, unless one is under way. */
-    void next() {
-        if (!batch.isEmpty() || due.isEmpty()) {
+    /** Asks for room to begin a batch, or to try the current one again. */
+    void wake() {
+        idle = false;
+        outlets.awaitRoom(this);
+    }
+
+    /** Called when there is room for a batch. */
+    void proceed() {
+        Topic topic = holding.topic(partition);
+        if (topic == null) {
+            if (!batch.isEmpty()) {
+                done(0);
+            }
             return;
         }
-        batch = new ArrayList<>();
-        boolean brokerBuilt = due.element().brokerBuilt;
+        if (topic.partition(partition.index()) == null) {
+            holding.later(this::wake, MIN_PAUSE_MILLIS);
+            return;
+        }
+        if (batch.isEmpty()) {
+            batch = takeDue();
+        }
+        if (batch.isEmpty()) {
+            idle = true;
+            outlets.schedule(partition);
+            return;
+        }
+        setActiveBytes(Math.max(MIN_ACTIVE_BYTES, batchBytes()));
+        if (announced) {
+            read();
+        } else {
+            announce();
+        }
+    }
+
+    private List<Entry> takeDue() {
+        HeldIndex index = holding.index();
+        long now = holding.nowMillis();
+        List<Entry> taken = new ArrayList<>();
         long bytes = 0;
-        do {
-            bytes += due.element().bytes;
-            batch.add(due.remove());
-        } while (!due.isEmpty()
-                && due.element().brokerBuilt == brokerBuilt
-                && bytes + due.element().bytes <= FULL_BYTES);
-        announce();
+        for (Entry next = index.firstDue(partition);
+                next != null && next.dueMillis() <= now;
+                next = index.firstDue(partition)) {
+            bytes += next.bytes();
+            if (!taken.isEmpty()
+                    && (bytes > FULL_BYTES
+                            || next.brokerBuilt() != taken.getFirst().brokerBuilt())) {
+                break;
+            }
+            index.markLeaving(next);
+            taken.add(next);
+        }
+        return taken;
+    }
+
+    private long batchBytes() {
+        return batch.stream().mapToLong(Entry::bytes).sum();
+    }
+
+    private void setActiveBytes(long bytes) {
+        long change = bytes - activeBytes;
+        activeBytes = bytes;
+        outlets.addActiveBytes(change);
+    }
+
+    /** Leaves its room to other outlets, and reads the batch again after a pause. */
+    private void retryLater() {
+        holding.later(this::wake, pauseMillis);
+        pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
+        setActiveBytes(0);
     }
 
     private void announce() {
-        if (producerId < 0) {
-            holding.then(holding.producerId(), this::identified, this::announce);
-        } else {
+        announced = producerId >= 0;
+        if (announced) {
             holding.announce(new Append(partition, producerId, sequence, ids()), this::read);
+        } else {
+            holding.then(holding.producerId(), this::identified, this::retryLater);
         }
     }
 
@@ -97,11 +168,11 @@ final class Outlet {
     }
 
     private List<Long> ids() {
-        return batch.stream().map(entry -> entry.id).toList();
+        return batch.stream().map(Entry::id).toList();
     }
 
     private void read() {
-        holding.then(holding.read(ids()), this::build, this::read);
+        holding.then(holding.read(ids()), this::build, this::retryLater);
     }
 
     private void build(Map<Long, Stored> found) {
@@ -115,16 +186,13 @@ final class Outlet {
             done(0);
             return;
         }
-        ByteBuf bytes =
-                Unpooled.buffer(
-                        BatchFormat.HEADER_BYTES
-                                + batch.stream().mapToInt(entry -> entry.bytes).sum());
+        ByteBuf bytes = Unpooled.buffer(BatchFormat.HEADER_BYTES + (int) batchBytes());
         ByteBuf headers = Unpooled.buffer();
         var builder = new BatchBuilder();
-        builder.begin(bytes, batch.getFirst().brokerBuilt ? BatchFormat.BROKER_BUILT : 0);
+        builder.begin(bytes, batch.getFirst().brokerBuilt() ? BatchFormat.BROKER_BUILT : 0);
         long now = holding.nowMillis();
         for (Entry entry : batch) {
-            Stored stored = found.get(entry.id);
+            Stored stored = found.get(entry.id());
             if (stored == null) {
                 continue;
             }
@@ -149,13 +217,12 @@ final class Outlet {
     private void append(ByteBuf bytes, int count) {
         Topic topic = holding.topic(partition);
         Partition log = topic == null ? null : topic.partition(partition.index());
-        Runnable again = () -> append(bytes, count);
         if (topic == null) {
             done(0);
             return;
         }
         if (log == null) {
-            holding.later(again);
+            retryLater();
             return;
         }
         Refusal refusal =
@@ -169,12 +236,12 @@ final class Outlet {
                                     if (failed == null) {
                                         done(count);
                                     } else {
-                                        holding.later(again);
+                                        retryLater();
                                     }
                                 })
                         .refusal();
         if (refusal != null) {
-            refused(log, refusal, count, again);
+            refused(log, refusal, count, () -> append(bytes, count));
         }
     }
 
@@ -191,7 +258,7 @@ final class Outlet {
                     warned = true;
                     LOG.warn("{}: messages that are due wait: {}", log.logId(), refusal);
                 }
-                holding.later(again);
+                retryLater();
             }
         }
     }
@@ -204,6 +271,12 @@ final class Outlet {
         warned = false;
         holding.appended(partition, batch);
         batch = List.of();
-        next();
+        announced = false;
+        idle = true;
+        pauseMillis = MIN_PAUSE_MILLIS;
+        setActiveBytes(0);
+        if (holding.topic(partition) != null) {
+            outlets.scheduleAfterBatch(partition);
+        }
     }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
  *
  * @param eventLoops threads that each protocol plugin gets for its connections
  * @param listeners by name; a listener that is not here is on loopback at its usual port
+ * @param heldMessages limits of delayed and uncommitted messages
  * @param logs memory and housekeeping of the logs
  * @param plugins by id
  * @param connectors what they may reach on this machine
@@ -29,6 +30,7 @@ public record BrokerConfig(
         int eventLoops,
         Map<String, ListenerConfig> listeners,
         TopicPolicy topics,
+        HeldMessagesConfig heldMessages,
         LogsConfig logs,
         Map<String, PluginSection> plugins,
         ConnectorsConfig connectors,
@@ -68,6 +70,7 @@ public record BrokerConfig(
                 eventLoops,
                 free,
                 topics,
+                heldMessages,
                 logs,
                 plugins,
                 connectors,

@@ -56,6 +56,7 @@ public final class BrokerConfigReader {
         Map<String, ListenerConfig> listeners =
                 new ListenersReader(file).read(root.section("listeners"));
         TopicPolicy topics = topics(root.section("topics"));
+        HeldMessagesConfig held = HeldMessagesConfig.read(root.section("heldMessages"));
         LogsConfig logs = LogsConfig.read(root.section("logs"));
         Map<String, PluginSection> plugins = plugins(root.section("plugins"));
         ConnectorsConfig connectors = ConnectorsConfig.read(root.section("connectors"));
@@ -78,6 +79,7 @@ public final class BrokerConfigReader {
                 eventLoops,
                 listeners,
                 topics,
+                held,
                 logs,
                 plugins,
                 connectors,

@@ -1,0 +1,65 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.held;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Topic;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How many messages may be held. No limit lets one topic use up what the others need.
+ *
+ * @param heapBytes the size of the index at which topics with many held messages are refused. The
+ *     other topics may use a tenth more.
+ */
+public record HeldLimits(long maxPerTopic, long maxPerTenant, long heapBytes) {
+    /** Owners keep state of their own for each undecided message. */
+    static final int MAX_UNDECIDED_PER_TOPIC = 1_000_000;
+
+    /** Up to this number of held messages, a topic may use the reserve of the index. */
+    static final int FEW_MESSAGES = 100_000;
+
+    /** Returns why a topic cannot hold {@code added} more messages, or null if it can. */
+    @Nullable Refusal refusal(HeldIndex index, Topic topic, int added, long addedUndecided) {
+        long held = index.size(topic.id());
+        if (held + added > maxPerTopic) {
+            return exceeded(
+                    "topic '" + topic.name() + "'", held, maxPerTopic, "heldMessages.maxPerTopic");
+        }
+        long ofTenant = index.size(topic.tenant());
+        if (ofTenant + added > maxPerTenant) {
+            return exceeded(
+                    "the tenant of topic '" + topic.name() + "'",
+                    ofTenant,
+                    maxPerTenant,
+                    "heldMessages.maxPerTenant");
+        }
+        long undecided = index.undecidedCount(topic.id());
+        if (addedUndecided > 0 && undecided + addedUndecided > MAX_UNDECIDED_PER_TOPIC) {
+            return new Refusal(
+                    Reason.QUOTA_EXCEEDED,
+                    ("topic '%s' has %s messages that wait for their transactions, and the limit"
+                                    + " is %s; commit or roll back the open transactions")
+                            .formatted(topic.name(), undecided, MAX_UNDECIDED_PER_TOPIC));
+        }
+        if (index.heapBytes() > heapBytes + (held < FEW_MESSAGES ? heapBytes / 10 : 0)) {
+            return new Refusal(
+                    Reason.QUOTA_EXCEEDED,
+                    ("topic '%s' cannot hold more delayed messages: the broker's %s held messages"
+                                    + " have reached their limit of %s MB of heap; cancel delayed"
+                                    + " messages or give the broker a larger heap")
+                            .formatted(topic.name(), index.size(), heapBytes >> 20));
+        }
+        return null;
+    }
+
+    private static Refusal exceeded(String holder, long held, long limit, String setting) {
+        return new Refusal(
+                Reason.QUOTA_EXCEEDED,
+                ("%s has %s messages that wait until they are due or committed, and the limit is"
+                                + " %s; cancel delayed messages or raise %s")
+                        .formatted(holder, held, limit, setting));
+    }
+}

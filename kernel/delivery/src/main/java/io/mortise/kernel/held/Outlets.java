@@ -1,0 +1,158 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.held;
+
+import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.Scheduler;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides when each {@link Outlet} works: when its first message is due, and when the batches of
+ * the others leave room in memory. Outlets take turns, so a partition with millions of due messages
+ * does not hold up the others. Used on the lane of its {@link Holding}.
+ */
+final class Outlets {
+    /** The longest wait before the wall clock is read again, in case it was set. */
+    private static final long CLOCK_CHECK_MILLIS = 1_000;
+
+    /**
+     * The least time between two turns. A batch costs two forces and four records whatever it
+     * holds, so what becomes due in quick succession leaves together.
+     */
+    private static final long GATHER_MILLIS = 10;
+
+    /** No further batch is begun while those under way have this size. */
+    private static final long MAX_ACTIVE_BYTES = 8 << 20;
+
+    private final Holding holding;
+    private final Scheduler scheduler;
+    private final Map<PartitionKey, Outlet> byPartition = new HashMap<>();
+    private final Map<Outlet, Alarm> alarms = new HashMap<>();
+    private final TreeSet<Alarm> alarmsByTime =
+            new TreeSet<>(
+                    Comparator.comparingLong(Alarm::dueMillis).thenComparingLong(Alarm::serial));
+    private final ArrayDeque<Outlet> waitingForRoom = new ArrayDeque<>();
+    private @Nullable Registration timer;
+    private long timerMillis = Long.MAX_VALUE;
+    private long turnedMillis;
+    private long nextSerial;
+    private long activeBytes;
+    private boolean admitting;
+
+    /** When an idle outlet has to work again. */
+    private record Alarm(long dueMillis, long serial, Outlet outlet) {}
+
+    Outlets(Holding holding, Scheduler scheduler) {
+        this.holding = holding;
+        this.scheduler = scheduler;
+    }
+
+    Outlet of(PartitionKey partition) {
+        return byPartition.computeIfAbsent(partition, key -> new Outlet(holding, this, key));
+    }
+
+    /** Takes note that a partition may have a message that is due earlier than its others. */
+    void schedule(PartitionKey partition) {
+        Outlet outlet = of(partition);
+        Entry first = outlet.idle() ? holding.index().firstDue(partition) : null;
+        Alarm known = alarms.get(outlet);
+        if (first == null || (known != null && known.dueMillis <= first.dueMillis())) {
+            return;
+        }
+        if (known != null) {
+            alarmsByTime.remove(known);
+        }
+        var alarm = new Alarm(first.dueMillis(), nextSerial++, outlet);
+        alarms.put(outlet, alarm);
+        alarmsByTime.add(alarm);
+        if (alarm.dueMillis < timerMillis) {
+            arm();
+        }
+    }
+
+    /** Continues at once if a message was due at the last turn; otherwise waits for a turn. */
+    void scheduleAfterBatch(PartitionKey partition) {
+        Entry first = holding.index().firstDue(partition);
+        if (first != null && first.dueMillis() <= Math.min(turnedMillis, holding.nowMillis())) {
+            of(partition).wake();
+        } else {
+            schedule(partition);
+        }
+    }
+
+    /** Calls {@link Outlet#proceed} when there is room, in the order of these calls. */
+    void awaitRoom(Outlet outlet) {
+        waitingForRoom.add(outlet);
+        admit();
+    }
+
+    /** Adds to the bytes of the batches that are under way, or subtracts from them. */
+    void addActiveBytes(long change) {
+        activeBytes += change;
+        admit();
+    }
+
+    private void admit() {
+        if (admitting) {
+            return;
+        }
+        admitting = true;
+        try {
+            while (activeBytes < MAX_ACTIVE_BYTES && !waitingForRoom.isEmpty()) {
+                waitingForRoom.remove().proceed();
+            }
+        } finally {
+            admitting = false;
+        }
+    }
+
+    /** Forgets the outlets of deleted topics. A batch that is under way ends by itself. */
+    void removeDeleted() {
+        byPartition.keySet().removeIf(key -> holding.topic(key) == null);
+        alarms.keySet().removeIf(outlet -> holding.topic(outlet.partition()) == null);
+        alarmsByTime.removeIf(alarm -> !alarms.containsKey(alarm.outlet));
+    }
+
+    void stopTimer() {
+        if (timer != null) {
+            timer.close();
+            timer = null;
+        }
+    }
+
+    private void arm() {
+        stopTimer();
+        timerMillis = alarmsByTime.isEmpty() ? Long.MAX_VALUE : alarmsByTime.first().dueMillis;
+        long now = holding.nowMillis();
+        long gathering = Math.min(turnedMillis + GATHER_MILLIS - now, GATHER_MILLIS);
+        long wait = Math.clamp(Math.max(timerMillis - now, gathering), 0, CLOCK_CHECK_MILLIS);
+        if (wait == 0) {
+            holding.lane().execute(this::turn);
+        } else if (!alarmsByTime.isEmpty()) {
+            timer =
+                    scheduler.schedule(
+                            () -> holding.lane().execute(this::turn),
+                            TimeUnit.MILLISECONDS.toNanos(wait));
+        }
+    }
+
+    private void turn() {
+        long now = holding.nowMillis();
+        while (!alarmsByTime.isEmpty() && alarmsByTime.first().dueMillis <= now) {
+            Outlet outlet = alarmsByTime.removeFirst().outlet;
+            alarms.remove(outlet);
+            turnedMillis = now;
+            outlet.wake();
+        }
+        arm();
+    }
+}

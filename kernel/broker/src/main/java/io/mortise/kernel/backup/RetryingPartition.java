@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.backup;
 
+import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -67,7 +68,7 @@ final class RetryingPartition {
     @Nullable Read read(long offset, long end, int maxBytes) throws IOException {
         while (true) {
             var answer = new CompletableFuture<FetchedBatches>();
-            led().read(
+            UnwatchedReads.read(led(),
                             offset,
                             maxBytes,
                             Visibility.COMMITTED,

@@ -459,6 +459,11 @@ final class BrokerLifecycle implements AutoCloseable {
         var ofPlugins = new PluginTransactions(services, positions, transactions);
         SessionRegistry sessions =
                 openSessions(services, queues, () -> ofPlugins.start(positionsRead, queues));
+        var readers = new OtherReaders(served, scheduler, sessions, connectors);
+        long checkNanos = TimeUnit.SECONDS.toNanos(options.config().logs().retentionCheckSeconds());
+        opened(
+                new AcknowledgedRetention(services, queues, readers, checkNanos),
+                AcknowledgedRetention::close);
         NodeBroker node =
                 new NodeBroker(
                         directory.clusterId(),

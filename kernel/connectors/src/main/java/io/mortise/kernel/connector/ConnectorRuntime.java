@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.spi.broker.Topic;
 import io.mortise.kernel.connector.ConnectorStatus.State;
 import io.mortise.kernel.connector.convert.Formats;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
@@ -165,6 +166,11 @@ public final class ConnectorRuntime implements AutoCloseable {
                                 Formats.namedBy(definition.settings()).anyMatch(formats::contains))
                 .map(ConnectorDefinition::name)
                 .toList();
+    }
+
+    /** Returns true if a connector is defined to read a topic, whether it runs or not. */
+    public boolean reads(Topic topic) {
+        return all().stream().anyMatch(definition -> SinkTopics.isSelected(definition, topic));
     }
 
     /** Names of the connectors that a plugin runs: why it should not be uninstalled. */

@@ -38,6 +38,21 @@ final class SinkTopics {
         return broker.all().getOrDefault(ConnectorSettings.TOPICS_REGEX, "").strip();
     }
 
+    /** Returns true if a definition selects a topic, even if its plugin is not there. */
+    static boolean isSelected(ConnectorDefinition definition, Topic topic) {
+        String regex = definition.settings().getOrDefault(ConnectorSettings.TOPICS_REGEX, "").strip();
+        if (!definition.tenant().equals(topic.tenant())) {
+            return false;
+        }
+        try {
+            return definition.topics().contains(topic.name())
+                    || regex.contains("${") // a reference, which may stand for anything
+                    || Pattern.matches(regex, topic.name());
+        } catch (PatternSyntaxException e) {
+            return false;
+        }
+    }
+
     /** What is wrong with the way a sink selects its topics. */
     static List<SettingFault> faults(ConnectorDefinition definition, Settings broker) {
         String regex = regex(broker);

@@ -49,7 +49,7 @@ public final class DeliveryLoop {
         this.services = services;
         this.tenant = tenant;
         this.turn = turn;
-        this.reader = new LogReader(turn, services.scheduler());
+        this.reader = new LogReader(turn, services.scheduler(), sees == Visibility.SEQUENCED);
         this.feeds = new Feeds(this, services.topics());
     }
 

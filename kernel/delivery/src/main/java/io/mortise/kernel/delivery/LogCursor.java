@@ -64,7 +64,7 @@ public final class LogCursor implements ReadCallback {
             Partition partition,
             Visibility sees,
             Reader reader) {
-        this(new LogReader(turn, scheduler), partition, sees, reader);
+        this(new LogReader(turn, scheduler, false), partition, sees, reader);
     }
 
     LogCursor(LogReader log, Partition partition, Visibility sees, Reader reader) {

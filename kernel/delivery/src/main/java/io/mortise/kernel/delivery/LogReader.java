@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.delivery;
 
+import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.FetchedBatches;
@@ -35,8 +36,13 @@ final class LogReader {
 
     private final LoopTurn turn;
     private final Scheduler scheduler;
+    private final boolean forClients;
 
-    LogReader(LoopTurn turn, Scheduler scheduler) {
+    /**
+     * @param forClients whether a {@link #poll} shows that a client needs the topic's retention
+     */
+    LogReader(LoopTurn turn, Scheduler scheduler, boolean forClients) {
+        this.forClients = forClients;
         this.turn = turn;
         this.scheduler = scheduler;
     }
@@ -48,7 +54,10 @@ final class LogReader {
 
     /** What memory holds from {@code offset} on, or null. The caller closes it. */
     @Nullable FetchedBatches poll(Partition partition, long offset, int maxBytes, Visibility seen) {
-        FetchedBatches batches = partition.readCached(offset, maxBytes, seen);
+        FetchedBatches batches =
+                forClients
+                        ? partition.readCached(offset, maxBytes, seen)
+                        : UnwatchedReads.readCached(partition, offset, maxBytes, seen);
         if (batches == null || inMemory(batches)) {
             return batches;
         }
@@ -63,7 +72,8 @@ final class LogReader {
             int maxBytes,
             Visibility seen,
             ReadCallback callback) {
-        partition.read(
+        UnwatchedReads.read(
+                partition,
                 offset,
                 maxBytes,
                 seen,

@@ -149,11 +149,20 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
             throw new RefusedException(
                     Reason.UNKNOWN_TOPIC, "topic '" + topic.name() + "' was deleted");
         }
+        String fullDisk = holding.fullDisk();
+        if (fullDisk != null) {
+            throw new RefusedException(
+                    Reason.STORAGE_UNAVAILABLE,
+                    "held messages for topic '" + topic.name() + "' cannot be written: " + fullDisk);
+        }
         long undecided =
                 messages.stream()
                         .filter(it -> it.message().dueMillis() == HeldMessage.UNDECIDED)
                         .count();
         Refusal refusal = limits.refusal(holding.index(), topic, messages.size(), undecided);
+        if (refusal == null && (undecided > 0 || HeldLimits.hasMany(holding.index(), topic))) {
+            refusal = services.memory().admit("a delayed or uncommitted message");
+        }
         if (refusal != null) {
             throw refusal.asException();
         }

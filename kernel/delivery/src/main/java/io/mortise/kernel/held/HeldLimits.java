@@ -19,7 +19,12 @@ public record HeldLimits(long maxPerTopic, long maxPerTenant, long heapBytes) {
     static final int MAX_UNDECIDED_PER_TOPIC = 1_000_000;
 
     /** Up to this number of held messages, a topic may use the reserve of the index. */
-    static final int FEW_MESSAGES = 100_000;
+    private static final int FEW_MESSAGES = 100_000;
+
+    /** Returns true for a topic that is among the first to be refused when memory is short. */
+    static boolean hasMany(HeldIndex index, Topic topic) {
+        return index.size(topic.id()) >= FEW_MESSAGES;
+    }
 
     /** Returns why a topic cannot hold {@code added} more messages, or null if it can. */
     @Nullable Refusal refusal(HeldIndex index, Topic topic, int added, long addedUndecided) {
@@ -44,7 +49,7 @@ public record HeldLimits(long maxPerTopic, long maxPerTenant, long heapBytes) {
                                     + " is %s; commit or roll back the open transactions")
                             .formatted(topic.name(), undecided, MAX_UNDECIDED_PER_TOPIC));
         }
-        if (index.heapBytes() > heapBytes + (held < FEW_MESSAGES ? heapBytes / 10 : 0)) {
+        if (index.heapBytes() > heapBytes + (hasMany(index, topic) ? 0 : heapBytes / 10)) {
             return new Refusal(
                     Reason.QUOTA_EXCEEDED,
                     ("topic '%s' cannot hold more delayed messages: the broker's %s held messages"

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.held;
 
+import io.mortise.kernel.partition.TransactionalPartition;
 import io.mortise.spi.broker.HeldMessages.Held;
 import io.mortise.spi.broker.HeldMessage;
 import io.mortise.spi.RefusedException;
@@ -108,6 +109,14 @@ final class Holding {
 
     HeldIndex index() {
         return index;
+    }
+
+    /**
+     * Returns why no more messages fit on the disk, or null. Deletions and notes may use the disk's
+     * reserve, so that messages can still be cancelled.
+     */
+    @Nullable String fullDisk() {
+        return partition instanceof TransactionalPartition it ? it.fullDisk() : null;
     }
 
     /** Returns a number above every id that was given so far. */

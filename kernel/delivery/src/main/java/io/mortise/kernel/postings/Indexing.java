@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.postings;
 
+import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
@@ -66,7 +67,7 @@ final class Indexing {
         if (next >= end || readBytes >= RUN_BYTES) {
             done.accept(this);
         } else {
-            partition.read(
+            UnwatchedReads.read(partition,
                     next, STEP_BYTES, Visibility.COMMITTED, scheduler::execute, this::completed);
         }
     }

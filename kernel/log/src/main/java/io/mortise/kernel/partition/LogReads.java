@@ -43,7 +43,7 @@ final class LogReads {
             Visibility visibility,
             Executor executor,
             ReadCallback callback) {
-        FetchedBatches ready = log.readCached(offset, maxBytes, visibility);
+        FetchedBatches ready = log.peekCached(offset, maxBytes, visibility);
         if (ready == null) {
             ready = readIfReady(offset, maxBytes, visibility);
         }
@@ -109,7 +109,7 @@ final class LogReads {
     FetchedBatches readNow(long offset, int maxBytes, Visibility visibility) {
         // What is not in the ring is in the engine, but may move there between two looks.
         for (int i = 0; i < TRIES; i++) {
-            FetchedBatches found = log.readCached(offset, maxBytes, visibility);
+            FetchedBatches found = log.peekCached(offset, maxBytes, visibility);
             if (found == null) {
                 found = readStored(offset, maxBytes, visibility);
             }

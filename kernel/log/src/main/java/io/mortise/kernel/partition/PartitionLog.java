@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
@@ -29,7 +30,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * engine's writer takes it from the ring ({@link LogRounds}). Opening, closing and everything else
  * that may block is {@link LogControl}'s.
  */
-final class PartitionLog implements TransactionalPartition {
+final class PartitionLog implements TransactionalPartition, ReclaimablePartition, UnwatchedReads {
     private final PartitionContext context;
     private final Topic topic;
     private final LogId id;
@@ -44,6 +45,7 @@ final class PartitionLog implements TransactionalPartition {
     private final RetentionHolds holds;
     private final AdvanceListeners listeners = new AdvanceListeners(this);
     private final ReentrantLock placing = new ReentrantLock();
+    private volatile @Nullable Runnable readWatcher;
     private volatile PartitionSettings settings;
     private volatile @Nullable String directoryId;
 
@@ -260,6 +262,12 @@ final class PartitionLog implements TransactionalPartition {
     }
 
     @Override
+    public @Nullable String fullDisk() {
+        EngineWriter writer = status.writer;
+        return writer != null && writer.disk().isFull() ? writer.disk().fullMessage() : null;
+    }
+
+    @Override
     public int maxPayloadBytes() {
         return settings.maxPayloadBytes();
     }
@@ -330,6 +338,24 @@ final class PartitionLog implements TransactionalPartition {
 
     @Override
     public @Nullable FetchedBatches readCached(long offset, int maxBytes, Visibility visibility) {
+        reportRead();
+        return peekCached(offset, maxBytes, visibility);
+    }
+
+    private void reportRead() {
+        Runnable watcher = readWatcher;
+        if (watcher != null) {
+            watcher.run();
+        }
+    }
+
+    @Override
+    public void watchReads(@Nullable Runnable watcher) {
+        readWatcher = watcher;
+    }
+
+    @Override
+    public @Nullable FetchedBatches peekCached(long offset, int maxBytes, Visibility visibility) {
         if (status.storage == null) {
             return null;
         }
@@ -358,7 +384,14 @@ final class PartitionLog implements TransactionalPartition {
             Visibility visibility,
             Executor executor,
             ReadCallback callback) {
-        reads.read(offset, maxBytes, visibility, executor, callback);
+        reportRead();
+        peek(offset, maxBytes, visibility, executor, callback);
+    }
+
+    @Override
+    public void peek(
+            long offset, int maxBytes, Visibility sees, Executor executor, ReadCallback callback) {
+        reads.read(offset, maxBytes, sees, executor, callback);
     }
 
     @Override
@@ -390,6 +423,32 @@ final class PartitionLog implements TransactionalPartition {
                             Refusal refusal = trimming.advanceStart(offset);
                             ForeignExecutors.on(executor, () -> callback.completed(refusal));
                         });
+    }
+
+    @Override
+    public List<LogExtent> closedExtents() {
+        LogStorage open = storage();
+        List<LogExtent> all = open == null ? List.of() : open.extents();
+        return all.subList(0, Math.max(0, all.size() - 1));
+    }
+
+    @Override
+    public void reclaimBelow(long offset) {
+        long allowed = Math.min(holds.allowed(offset), status.compactableEnd());
+        if (!holds.pinsBelow(allowed)) {
+            trimming.advanceStart(allowed);
+        }
+    }
+
+    @Override
+    public boolean reclaimWithin(LogExtent extent, long[] needed) throws IOException {
+        LogStorage open = storage();
+        if (open == null || holds.pinsBelow(extent.endOffset())) {
+            return false;
+        }
+        long start = Math.max(extent.baseOffset(), logStartOffset());
+        ExtentThinning.run(this, open, start, extent.endOffset(), needed);
+        return true;
     }
 
     /** Everything below is gone. */

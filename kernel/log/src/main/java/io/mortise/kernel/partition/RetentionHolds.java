@@ -63,6 +63,16 @@ final class RetentionHolds {
         };
     }
 
+    /** Returns true if a backup or a pinning hold needs the records below an offset in place. */
+    boolean pinsBelow(long offset) {
+        return staying.get() > 0
+                || holds.stream()
+                        .anyMatch(
+                                hold ->
+                                        hold.policy == RetentionHold.Policy.PIN
+                                                && hold.needed.get() < offset);
+    }
+
     /** How far retention may go that wants to go to {@code wanted}. */
     long allowed(long wanted) {
         long allowed = wanted;

@@ -43,7 +43,7 @@ final class Sequencer {
         this.status = log.status();
         this.rounds = log.rounds();
         this.holdsClientRecords =
-                !log.topic().internal() || log.topic().name().equals(LogHost.HELD_TOPIC);
+                !log.topic().internal();
         PartitionOptions options = context.options();
         this.ringFull = busy("the ring of " + options.ringBytes() + " bytes is full");
         this.writerBehind = busy(options.unwrittenBytes() + " bytes wait to be written");

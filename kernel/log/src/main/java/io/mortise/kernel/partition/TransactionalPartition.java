@@ -16,6 +16,9 @@ public interface TransactionalPartition extends Partition {
     /** Bytes of the largest value that the broker may append. */
     int maxPayloadBytes();
 
+    /** Returns why its disk takes no more records of clients, or null if it does. */
+    @Nullable String fullDisk();
+
     /**
      * Ends a producer's transaction in this partition. As {@link #append} otherwise.
      *

@@ -37,6 +37,12 @@ enum TopicConfigKey {
             -1,
             Long.MAX_VALUE,
             "Records that a partition keeps, counted by offsets; -1: no bound."),
+    RETENTION_MODE(
+            RetentionMode.CONFIG,
+            List.of("limits", "auto", "acknowledged"),
+            "limits: records stay as the other retention configs say. acknowledged: records that no"
+                    + " AMQP queue needs are deleted earlier. auto: the same, unless a retention is"
+                    + " set or anything else reads the topic."),
     SEGMENT_BYTES(
             "segment.bytes",
             "67108864",

@@ -40,7 +40,11 @@ public record TopicPolicy(
      * @throws RefusedException not a default that a topic may have
      */
     public static void checkDefault(String key, String value) {
-        TopicConfigKey.of(key).checked(value);
+        TopicConfigKey known = TopicConfigKey.of(key);
+        String checked = known.checked(value);
+        if (known == TopicConfigKey.RETENTION_MODE && !checked.equals(known.defaultValue)) {
+            throw known.refused(value, "limits; set the other values on single topics");
+        }
     }
 
     /** What holds for a key that mortise.yaml gives no default. */

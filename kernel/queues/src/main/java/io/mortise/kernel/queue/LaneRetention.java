@@ -3,6 +3,9 @@
 
 package io.mortise.kernel.queue;
 
+import org.jspecify.annotations.Nullable;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.spi.broker.Partition;
@@ -80,6 +83,74 @@ final class LaneRetention implements RetentionHold.Holder {
                             return over;
                         });
         needs.forEach(this::hold);
+    }
+
+    /**
+     * Adds what the queues of this lane need.
+     *
+     * @return completes when the acknowledgements behind the answer are durable
+     */
+    CompletableFuture<Void> survey(Map<PartitionKey, PartitionNeeds> needs) {
+        move();
+        surveyFeeds(needs);
+        List<CompletableFuture<Void>> notes = new ArrayList<>();
+        for (QueueReader queue : queues) {
+            if (!queue.retains()) {
+                needs.forEach((key, need) -> surveyOtherProtocol(queue, key, need));
+                continue;
+            }
+            for (Backlog backlog : queue.backlogs().busy()) {
+                if (needs.get(backlog.key()) instanceof PartitionNeeds need) {
+                    survey(backlog, need);
+                }
+            }
+            if (queue.notes().underWay()) {
+                var durable = new CompletableFuture<Void>();
+                queue.notes().whenDurable(refusal -> complete(durable, refusal));
+                notes.add(durable);
+            }
+        }
+        return CompletableFuture.allOf(notes.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Covers the queues that rest, and those that wait for a partition to open. */
+    private void surveyFeeds(Map<PartitionKey, PartitionNeeds> needs) {
+        for (Feed feed : lane.delivery().feeds().all()) {
+            if (needs.get(feed.key()) instanceof PartitionNeeds need) {
+                need.unseenFrom(feed.neededFrom());
+            }
+        }
+        lane.delivery()
+                .feeds()
+                .absent(
+                        new AddressFilter("#"),
+                        (_, key) -> {
+                            if (needs.get(key) instanceof PartitionNeeds need) {
+                                need.unseenFrom(0);
+                            }
+                        });
+    }
+
+    private static void surveyOtherProtocol(
+            QueueReader queue, PartitionKey key, PartitionNeeds need) {
+        if (queue.reads(key) && queue.filters().mayMatchIn(need.topic())) {
+            need.addOtherProtocol();
+        }
+    }
+
+    private static void survey(Backlog backlog, PartitionNeeds need) {
+        if (backlog.queue().filters().mayMatchIn(need.topic())) {
+            need.unseenFrom(backlog.progress().neededFrom());
+        }
+        need.add(new Stragglers(backlog));
+    }
+
+    private static void complete(CompletableFuture<Void> durable, @Nullable Refusal refusal) {
+        if (refusal == null) {
+            durable.complete(null);
+        } else {
+            durable.completeExceptionally(refusal.asException());
+        }
     }
 
     /** The first that is needed; {@link Long#MAX_VALUE}: none. */

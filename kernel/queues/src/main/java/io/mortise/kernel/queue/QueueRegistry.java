@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.queue;
 
+import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateLog;
@@ -237,6 +238,22 @@ public final class QueueRegistry implements Queues, AutoCloseable {
             queue.whenDurable(refusal -> reply.complete(new Declared(queue, false), refusal));
         }
         return reply.stage();
+    }
+
+    /**
+     * Finds out what the queues need of some partitions.
+     *
+     * @return true if {@code needs} is complete; false while queues are being recovered or closed
+     */
+    public CompletionStage<Boolean> survey(Map<PartitionKey, PartitionNeeds> needs) {
+        if (!open || !log.readable()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (QueueLane lane : lanes.values()) {
+            done = done.thenComposeAsync(_ -> lane.holds().survey(needs), lane::execute);
+        }
+        return done.handle((_, failure) -> failure == null && open);
     }
 
     /** Whether queues may be declared. */

@@ -31,6 +31,9 @@ final class BoundFilters {
     private static final int ONE_FOR_ORDER = 1;
     private static final int DEFAULT_PARTITIONS = -1;
 
+    /** Acknowledged messages free their disk, unless the topic gets other readers. */
+    private static final Map<String, String> CONFIGS = Map.of("retention.mode", "auto");
+
     private final TenantId tenant;
     private final Topics topics;
     private final RoutingTable table;
@@ -116,7 +119,7 @@ final class BoundFilters {
         if (topics.find(tenant, topic) != null) {
             return CompletableFuture.completedFuture(null);
         }
-        return topics.create(new TopicSpec(tenant, topic, partitions, Map.of(), false))
+        return topics.create(new TopicSpec(tenant, topic, partitions, CONFIGS, false))
                 .handleAsync(
                         (_, failure) -> {
                             if (failure != null && !isThere(failure)) {

@@ -1,0 +1,275 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.broker;
+
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.SerialExecutor;
+import io.mortise.kernel.partition.ReclaimablePartition;
+import io.mortise.kernel.queue.PartitionNeeds;
+import io.mortise.kernel.queue.PartitionNeeds.Range;
+import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.topic.RetentionMode;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.storage.LogExtent;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/**
+ * Deletes the records that no queue needs from topics whose {@link RetentionMode} asks for it (ADR
+ * 65). A pass deletes only records that were already there at the previous pass. It moves a
+ * partition's start to the first needed record, and thins out the closed extents behind that.
+ * Works on a serial executor of its own.
+ */
+final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AcknowledgedRetention.class);
+
+    /** Smaller extents are not thinned, and smaller partitions take turns. */
+    private static final long SMALL_BYTES = 1 << 20;
+
+    /** Moving a start forces a file, which is not worth doing for thousands at each pass. */
+    private static final int SMALL_PARTITIONS_PER_PASS = 64;
+
+    private static final int EXTENTS_PER_PASS = 64;
+
+    /** The search for dormant readers takes at most one part in this many of the time. */
+    private static final int SEARCH_SPACING = 50;
+
+    private final DeliveryServices services;
+    private final QueueRegistry queues;
+    private final OtherReaders readers;
+    private final Executor lane;
+    private final Registration changes;
+    private final Registration passes;
+    private final Map<TopicId, Topic> topics = new HashMap<>();
+    private Map<PartitionKey, Tracked> tracked = Map.of();
+    private long passNumber;
+    private long nextPassNanos;
+    private boolean running;
+    private volatile boolean closed;
+
+    /** What is remembered of a partition from one pass to the next. */
+    private static final class Tracked {
+        /** By an extent's end offset: how many records were needed when it was last thinned. */
+        final Map<Long, Integer> thinned = new HashMap<>();
+
+        long stableEnd;
+
+        /** The end offset of the last extent that a pass has looked at. */
+        long lookedUpTo;
+    }
+
+    /** One partition in one pass. */
+    private record Candidate(
+            ReclaimablePartition partition,
+            Tracked tracked,
+            PartitionNeeds needs,
+            Map<LogExtent, Range> extents) {}
+
+    AcknowledgedRetention(
+            DeliveryServices services,
+            QueueRegistry queues,
+            OtherReaders readers,
+            long periodNanos) {
+        this.services = services;
+        this.queues = queues;
+        this.readers = readers;
+        this.nextPassNanos = services.clock().nanoTime();
+        this.lane = new SerialExecutor(services.scheduler()::execute);
+        this.changes = services.topics().onChange(lane, this);
+        this.passes = services.scheduler().repeat(() -> lane.execute(this::pass), periodNanos);
+    }
+
+    @Override
+    public void changed(Topic topic) {
+        readers.changed(topic);
+        if (RetentionMode.inForce(topic) == RetentionMode.LIMITS
+                || services.topics().find(topic.id()) == null) {
+            topics.remove(topic.id());
+        } else {
+            topics.put(topic.id(), topic);
+        }
+    }
+
+    @Override
+    public void deleted(Topic topic) {
+        readers.deleted(topic);
+        topics.remove(topic.id());
+    }
+
+    private void pass() {
+        if (running || closed || services.clock().nanoTime() - nextPassNanos < 0) {
+            return;
+        }
+        readers.storeNoticed();
+        Map<PartitionKey, Candidate> candidates = candidates();
+        if (candidates.isEmpty()) {
+            return;
+        }
+        running = true;
+        Map<PartitionKey, PartitionNeeds> needs = new HashMap<>();
+        candidates.forEach((key, candidate) -> needs.put(key, candidate.needs));
+        queues.survey(needs)
+                .thenCompose(complete -> complete ? reclaimAside(candidates) : done())
+                .whenCompleteAsync(
+                        (_, failure) -> {
+                            running = false;
+                            if (failure != null && !closed) {
+                                LOG.warn("Cannot delete acknowledged messages", failure);
+                            }
+                        },
+                        lane);
+    }
+
+    private static CompletionStage<Void> done() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Deletions block, and must not delay the watchers of new topics on the lane. */
+    private CompletionStage<Void> reclaimAside(Map<PartitionKey, Candidate> candidates) {
+        return CompletableFuture.runAsync(
+                () -> reclaim(new ArrayList<>(candidates.values())), services.scheduler()::execute);
+    }
+
+    private Map<PartitionKey, Candidate> candidates() {
+        Map<PartitionKey, Tracked> before = tracked;
+        tracked = new HashMap<>();
+        Map<PartitionKey, Candidate> candidates = new HashMap<>();
+        for (Topic topic : topics.values()) {
+            for (int i = 0; i < topic.partitionCount(); i++) {
+                if (topic.partition(i) instanceof ReclaimablePartition partition) {
+                    PartitionKey key = PartitionKey.of(partition);
+                    Tracked known = before.get(key) instanceof Tracked it ? it : new Tracked();
+                    tracked.put(key, known);
+                    long stableEnd = partition.lastStableOffset();
+                    long end = Math.min(known.stableEnd, stableEnd);
+                    known.stableEnd = stableEnd;
+                    if (end > partition.logStartOffset()) {
+                        candidates.put(key, candidate(partition, known, end));
+                    }
+                }
+            }
+        }
+        return candidates;
+    }
+
+    private static Candidate candidate(ReclaimablePartition partition, Tracked known, long end) {
+        known.thinned.keySet().removeIf(offset -> offset <= partition.logStartOffset());
+        Map<LogExtent, Range> extents = new LinkedHashMap<>();
+        long after = known.lookedUpTo;
+        known.lookedUpTo = 0;
+        for (LogExtent it : partition.closedExtents()) {
+            if (it.endOffset() > after && it.endOffset() < end && it.sizeBytes() >= SMALL_BYTES) {
+                extents.put(it, new Range(it.baseOffset(), it.endOffset()));
+                if (extents.size() == EXTENTS_PER_PASS) {
+                    known.lookedUpTo = it.endOffset();
+                    break;
+                }
+            }
+        }
+        var needs = new PartitionNeeds(partition.topic(), end, List.copyOf(extents.values()));
+        return new Candidate(partition, known, needs, extents);
+    }
+
+    private void reclaim(List<Candidate> candidates) {
+        candidates.removeIf(
+                it -> it.extents.isEmpty() && it.needs.firstNeeded() <= it.partition.logStartOffset());
+        if (!findOtherReaders(candidates)) {
+            return;
+        }
+        long small = candidates.stream().filter(AcknowledgedRetention::isSmall).count();
+        long turns = 1 + small / SMALL_PARTITIONS_PER_PASS;
+        long turn = passNumber++ % turns;
+        for (Candidate it : candidates) {
+            boolean due = Math.floorMod(PartitionKey.of(it.partition).hashCode(), turns) == turn;
+            if ((due || !isSmall(it)) && mayReclaim(it.partition.topic())) {
+                it.partition.reclaimBelow(it.needs.firstNeeded());
+                it.extents.forEach((extent, range) -> thin(it, extent, range));
+            }
+        }
+    }
+
+    private static boolean isSmall(Candidate candidate) {
+        return candidate.partition.sizeInBytes() < SMALL_BYTES;
+    }
+
+    /** Returns false if they cannot be determined now. */
+    private boolean findOtherReaders(List<Candidate> candidates) {
+        List<Candidate> automatic =
+                candidates.stream()
+                        .filter(it -> RetentionMode.inForce(it.partition.topic()) == RetentionMode.AUTO)
+                        .toList();
+        for (Candidate it : automatic) {
+            if (it.needs.readByOtherProtocols()) {
+                readers.notice(it.partition.topic(), "a shared subscription or consumer group");
+            }
+        }
+        Set<Topic> searched =
+                automatic.stream().map(it -> it.partition.topic()).collect(Collectors.toSet());
+        long beganNanos = services.clock().nanoTime();
+        boolean found = readers.findDormant(searched);
+        nextPassNanos = beganNanos + SEARCH_SPACING * (services.clock().nanoTime() - beganNanos);
+        return found;
+    }
+
+    /** A reader is forgotten only after the mode has changed, so it is asked for first. */
+    private boolean mayReclaim(Topic topic) {
+        return !closed
+                && !readers.noticed(topic)
+                && RetentionMode.inForce(topic) != RetentionMode.LIMITS;
+    }
+
+    /** Reads an extent again only when half of what was needed last time has been acknowledged. */
+    private void thin(Candidate candidate, LogExtent extent, Range range) {
+        ReclaimablePartition partition = candidate.partition;
+        long end = extent.endOffset();
+        long[] needed = range.needed();
+        if (needed == null
+                || end <= partition.logStartOffset()
+                || end > candidate.needs.seenEnd()
+                || 2L * needed.length > end - extent.baseOffset()
+                || !mayReclaim(partition.topic())) {
+            return;
+        }
+        Integer before = candidate.tracked.thinned.get(end);
+        if (before != null && (before == 0 || needed.length > before / 2)) {
+            return;
+        }
+        try {
+            if (partition.reclaimWithin(extent, needed)) {
+                candidate.tracked.thinned.put(end, needed.length);
+            }
+        } catch (IOException | RuntimeException e) {
+            candidate.tracked.thinned.put(end, needed.length);
+            LOG.warn(
+                    "Topic '{}' partition {}: cannot delete acknowledged messages below offset {}",
+                    partition.topic().name(),
+                    partition.index(),
+                    end,
+                    e);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        passes.close();
+        changes.close();
+    }
+}

@@ -1,0 +1,36 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.partition;
+
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.storage.LogExtent;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.List;
+
+/** A partition whose records can be deleted before its retention ends. */
+public interface ReclaimablePartition extends Partition {
+    /**
+     * Sets what runs at each {@link #read} and {@link #readCached}, on the reader's thread.
+     *
+     * @param watcher null for nothing
+     */
+    void watchReads(@Nullable Runnable watcher);
+
+    /** Returns the extents that are no longer appended to, oldest first. */
+    List<LogExtent> closedExtents();
+
+    /** Deletes the records below an offset, as far as no hold or backup needs them. May block. */
+    void reclaimBelow(long offset);
+
+    /**
+     * Deletes the batches of a closed extent that contain none of the given offsets, if that frees
+     * at least half of it. The other records keep their offsets. May block.
+     *
+     * @param needed in ascending order
+     * @return false if a hold or a backup prevents it for now
+     */
+    boolean reclaimWithin(LogExtent extent, long[] needed) throws IOException;
+}

@@ -51,6 +51,13 @@ public interface ConsumerGroups {
      *
      * @param topic name of the topic
      * @param offset the first that it has not confirmed
+     * @param confirmedBeyond the number of later records that it has confirmed one by one; they are
+     *     not part of its lag
      */
-    record Position(String topic, int partition, long offset) {}
+    record Position(String topic, int partition, long offset, long confirmedBeyond) {
+        /** The position of a group that confirms records in order. */
+        public Position(String topic, int partition, long offset) {
+            this(topic, partition, offset, 0);
+        }
+    }
 }

@@ -145,7 +145,10 @@ public final class GroupMetrics implements AutoCloseable {
         return log == null
                 ? 0
                 : Math.max(
-                        0, log.highWatermark() - Math.max(position.offset(), log.logStartOffset()));
+                        0,
+                        log.highWatermark()
+                                - Math.max(position.offset(), log.logStartOffset())
+                                - position.confirmedBeyond());
     }
 
     private void show(List<State> all) {

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** The memory budget of a broker: a limit for state on the heap, and a pool for bytes in transit. */
+/**
+ * The memory budget of a broker: a limit for state on the heap, and a pool for bytes in transit.
+ */
 public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 

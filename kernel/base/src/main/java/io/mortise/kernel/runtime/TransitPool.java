@@ -182,7 +182,7 @@ final class TransitPool {
             return new Refusal(
                     Reason.BUSY,
                     ("only %d of %d announced bytes have arrived, too slowly while other clients"
-                                    + " wait for that memory. Send faster, or send smaller messages")
+                         + " wait for that memory. Send faster, or send smaller messages")
                             .formatted(receivedBytes, bytes));
         }
 

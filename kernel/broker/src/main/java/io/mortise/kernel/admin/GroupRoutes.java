@@ -175,6 +175,7 @@ public final class GroupRoutes {
             }
             long end = end(tenant, position);
             long behind = Math.max(0, end - position.offset());
+            behind = Math.max(0, behind - position.confirmedBeyond());
             lag += behind;
             Map<String, Object> each = new LinkedHashMap<>();
             each.put("topic", position.topic());

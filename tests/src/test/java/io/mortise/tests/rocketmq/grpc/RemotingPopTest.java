@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
 
 import org.apache.rocketmq.client.consumer.AckCallback;
@@ -37,6 +38,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -172,7 +174,6 @@ class RemotingPopTest {
         assertThat(again.getMsgId()).isEqualTo(first.getFirst().getMsgId());
         assertThat(again.getReconsumeTimes()).isEqualTo(1);
         assertThat(acknowledge(first.getFirst())).isEqualTo(AckStatus.NO_EXIST);
-        assertThat(acknowledge(again)).isEqualTo(AckStatus.OK);
         var batch = new Acknowledged();
         api().batchAckMessageAsync(
                         broker(),
@@ -183,8 +184,20 @@ class RemotingPopTest {
                         first.subList(1, 3).stream().map(it -> it.getProperty("POP_CK")).toList());
 
         assertThat(batch.status.get()).isEqualTo(AckStatus.OK);
+        Await.until("only the first is backlog", () -> bed.lag("singles", "single") == 1);
+        Await.until("the broker's own figure agrees", () -> group().contains("\"lag\":1,"));
+        assertThat(acknowledge(again)).isEqualTo(AckStatus.OK);
         Await.until("all is acknowledged", () -> bed.lag("singles", "single") == 0);
         assertThat(pop(0).getPopStatus()).isEqualTo(PopStatus.POLLING_NOT_FOUND);
+    }
+
+    private static String group() {
+        var request =
+                new Administration.Request(
+                        "GET", "/api/v1/groups/singles", Map.of(), "application/json", new byte[0]);
+        return new String(
+                bed.broker.administration().handle(request).toCompletableFuture().join().body(),
+                UTF_8);
     }
 
     private static PopResult pop(long waitMillis) throws Exception {

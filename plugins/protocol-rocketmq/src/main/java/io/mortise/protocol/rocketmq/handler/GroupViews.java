@@ -8,6 +8,7 @@ import io.mortise.protocol.rocketmq.core.Catalog;
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.Groups;
 import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.protocol.rocketmq.pop.PopQueues.Standing;
 import io.mortise.protocol.rocketmq.session.Member;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -19,8 +20,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /** RocketMQ's consumer groups for the broker's own administration. Any thread. */
 public final class GroupViews implements ConsumerGroupChanges {
@@ -40,38 +44,51 @@ public final class GroupViews implements ConsumerGroupChanges {
     @Override
     public CompletionStage<Group> group(TenantId tenant, String name) {
         return existing(tenant, name)
-                .thenApply(
-                        group -> {
-                            List<Member> members =
-                                    remoting.consumers(group).stream()
-                                            .map(it -> new Member(it.clientId(), it.address()))
-                                            .toList();
-                            List<Position> positions = new ArrayList<>();
-                            services.offsets()
-                                    .all(group)
-                                    .forEach(
-                                            (queue, offset) -> {
-                                                Topic topic =
-                                                        services.broker()
-                                                                .topics()
-                                                                .find(queue.topic());
-                                                if (topic != null) {
-                                                    positions.add(
-                                                            new Position(
-                                                                    topic.name(),
-                                                                    queue.partition(),
-                                                                    offset));
-                                                }
-                                            });
-                            positions.sort(
-                                    Comparator.comparing(Position::topic)
-                                            .thenComparingInt(Position::partition));
-                            return new Group(
-                                    name,
-                                    members.isEmpty() ? "Offline" : "Online",
-                                    members,
-                                    positions);
-                        });
+                .thenCompose(group -> positions(group).thenApply(it -> view(group, it)));
+    }
+
+    private Group view(GroupId group, List<Position> positions) {
+        List<Member> members =
+                remoting.consumers(group).stream()
+                        .map(it -> new Member(it.clientId(), it.address()))
+                        .toList();
+        return new Group(
+                group.name(), members.isEmpty() ? "Offline" : "Online", members, positions);
+    }
+
+    private CompletionStage<List<Position>> positions(GroupId group) {
+        List<Topic> topics =
+                services.offsets().all(group).keySet().stream()
+                        .map(queue -> services.broker().topics().find(queue.topic()))
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .sorted(Comparator.comparing(Topic::name))
+                        .toList();
+        Executor aside = services.context().scheduler()::execute;
+        CompletionStage<List<Position>> all = completedFuture(new ArrayList<>());
+        for (Topic topic : topics) {
+            all =
+                    all.thenCombine(
+                            remoting.pop().standings(group, topic, aside),
+                            (positions, standings) -> add(positions, topic, standings));
+        }
+        return all;
+    }
+
+    private static List<Position> add(
+            List<Position> positions, Topic topic, Map<Integer, Standing> standings) {
+        standings.forEach(
+                (partition, it) -> {
+                    if (it.offset() >= 0) {
+                        positions.add(
+                                new Position(
+                                        topic.name(),
+                                        partition,
+                                        it.offset(),
+                                        it.acknowledgedBeyond()));
+                    }
+                });
+        return positions;
     }
 
     @Override

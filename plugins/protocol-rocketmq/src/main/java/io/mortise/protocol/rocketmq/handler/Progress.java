@@ -13,6 +13,7 @@ import io.mortise.protocol.rocketmq.core.GroupOffsets;
 import io.mortise.protocol.rocketmq.core.Groups;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.mapping.Names;
+import io.mortise.protocol.rocketmq.pop.PopQueues.Standing;
 import io.mortise.protocol.rocketmq.session.Request;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -104,30 +105,52 @@ final class Progress {
         List<CompletionStage<?>> rows = new ArrayList<>();
         topics.forEach(
                 (name, topic) -> {
-                    for (Partition partition : partitions(topic)) {
-                        long offset =
-                                Math.max(
-                                        0, services.offsets().get(group, topic, partition.index()));
-                        rows.add(
-                                Lookups.storeMillis(request, partition, offset - 1)
-                                        .thenAccept(
-                                                millis ->
-                                                        table.put(
-                                                                remoting.queue(
-                                                                        name, partition.index()),
-                                                                Json.object(
-                                                                        "brokerOffset",
-                                                                        partition
-                                                                                .lastStableOffset(),
-                                                                        "consumerOffset",
-                                                                        offset,
-                                                                        "pullOffset",
-                                                                        offset,
-                                                                        "lastTimestamp",
-                                                                        millis))));
-                    }
+                    List<Partition> partitions = partitions(topic);
+                    rows.add(
+                            remoting.pop()
+                                    .standings(group, topic, request.connection().loop())
+                                    .thenCompose(
+                                            all -> addRows(request, name, partitions, all, table)));
                 });
         request.after(Remoting.all(rows), _ -> request.replyJson(Map.of("offsetTable", table)));
+    }
+
+    private CompletionStage<?> addRows(
+            Request request,
+            String topic,
+            List<Partition> partitions,
+            Map<Integer, Standing> standings,
+            Map<Object, Object> table) {
+        List<CompletionStage<?>> rows = new ArrayList<>();
+        for (Partition partition : partitions) {
+            Standing standing = standings.getOrDefault(partition.index(), new Standing(-1, 0));
+            long first = Math.max(0, standing.offset());
+            // Tools compute the backlog as brokerOffset - consumerOffset.
+            long offset =
+                    Math.max(
+                            first,
+                            Math.min(
+                                    first + standing.acknowledgedBeyond(),
+                                    partition.lastStableOffset()));
+            Object queue = remoting.queue(topic, partition.index());
+            rows.add(
+                    Lookups.storeMillis(request, partition, offset - 1)
+                            .thenAccept(
+                                    millis -> table.put(queue, row(partition, offset, millis))));
+        }
+        return Remoting.all(rows);
+    }
+
+    private static Object row(Partition partition, long offset, long lastMillis) {
+        return Json.object(
+                "brokerOffset",
+                partition.lastStableOffset(),
+                "consumerOffset",
+                offset,
+                "pullOffset",
+                offset,
+                "lastTimestamp",
+                lastMillis);
     }
 
     private static List<Partition> partitions(Topic topic) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -243,6 +244,50 @@ public final class PopQueues implements Registration {
                                 popped.moved(); // a commit from before may have passed the seek
                             }
                         });
+    }
+
+    /**
+     * How far a group is in one partition.
+     *
+     * @param offset the first message that it has not acknowledged; -1 if it has no offset
+     * @param acknowledgedBeyond the number of later messages that it has acknowledged
+     */
+    public record Standing(long offset, long acknowledgedBeyond) {}
+
+    /**
+     * Returns how far a group is in each partition of a topic, whether it pops or pulls. The
+     * committed offset alone would count everything behind one unacknowledged message as backlog.
+     */
+    public CompletionStage<Map<Integer, Standing>> standings(
+            GroupId group, Topic topic, Executor executor) {
+        Map<Integer, Standing> standings = new TreeMap<>();
+        for (int i = 0; i < topic.partitionCount(); i++) {
+            standings.put(i, new Standing(services.offsets().get(group, topic, i), 0));
+        }
+        TopicQueue queue = kernel.find(group.tenant(), new Key(group, topic.id()).queueName());
+        if (queue == null) {
+            return CompletableFuture.completedFuture(standings);
+        }
+        return queue.positions(executor)
+                .handleAsync(
+                        (all, _) -> {
+                            if (all != null) { // otherwise the queue was just deleted
+                                all.forEach(at -> addPopped(standings, at));
+                            }
+                            return standings;
+                        },
+                        executor);
+    }
+
+    /** A committed offset beyond the queue's means that the group has gone on by pulling. */
+    private static void addPopped(Map<Integer, Standing> standings, TopicQueue.Position at) {
+        long acknowledged = Math.max(0, at.endOffset() - at.firstUnsettled() - at.unsettled());
+        standings.computeIfPresent(
+                at.partition(),
+                (_, known) ->
+                        known.offset <= at.firstUnsettled()
+                                ? new Standing(at.firstUnsettled(), acknowledged)
+                                : known);
     }
 
     private CompletionStage<?> delete(GroupId group) {

@@ -61,6 +61,13 @@ public final class Outbox {
         connection.endTurnLater();
     }
 
+    /** Runs a task when all that was written so far has left, or the connection has ended. */
+    public void whenSent(Runnable task) {
+        passOn();
+        channel.write(Unpooled.EMPTY_BUFFER).addListener(_ -> task.run());
+        connection.endTurnLater();
+    }
+
     /** Bytes written so far. */
     public long sentBytes() {
         return sentBytes;

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.testing;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker;
@@ -43,6 +45,7 @@ import java.util.random.RandomGenerator;
  * who they say and may do everything, and messages go to queues, not to logs. Time stands still.
  */
 public final class MemoryBroker implements ProtocolContext, Broker, Messages, Security {
+    private boolean starting;
     private final MemoryDefinitions definitions = new MemoryDefinitions();
     private final MemoryAccessControl access = new MemoryAccessControl();
     private final MemoryTopics topics = new MemoryTopics();
@@ -167,7 +170,15 @@ public final class MemoryBroker implements ProtocolContext, Broker, Messages, Se
     @Override
     public Publisher publisher(
             Principal principal, String host, Executor loop, Runnable publishable) {
+        if (starting) {
+            throw new RefusedException(Reason.NOT_READY, "publishing is not possible yet");
+        }
         return new MemoryPublisher(principal.tenant());
+    }
+
+    /** While this is true, no publisher can be opened. */
+    public void starting(boolean value) {
+        starting = value;
     }
 
     @Override

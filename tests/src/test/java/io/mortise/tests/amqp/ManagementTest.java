@@ -21,6 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -286,6 +290,21 @@ class ManagementTest {
         api.refused(400, "component shovel not found", "PUT", "parameters/shovel/%2F/x", "{}");
         try (ManagementClient stranger = new ManagementClient(broker, "eve", "x")) {
             stranger.refused(401, "Login failed", "GET", "overview", "");
+        }
+    }
+
+    @Test
+    void aBrowserGetsAPageThatSaysWhereTheConsoleIs() throws Exception {
+        URI root = URI.create("http://127.0.0.1:" + broker.broker().port("amqp-management") + "/");
+        try (HttpClient browser = HttpClient.newHttpClient()) {
+            HttpResponse<String> page =
+                    browser.send(
+                            HttpRequest.newBuilder(root).build(),
+                            HttpResponse.BodyHandlers.ofString());
+            assertThat(page.statusCode()).isEqualTo(200);
+            assertThat(page.headers().firstValue("Content-Type"))
+                    .hasValue("text/html; charset=utf-8");
+            assertThat(page.body()).contains("<code>mortise console</code>");
         }
     }
 }

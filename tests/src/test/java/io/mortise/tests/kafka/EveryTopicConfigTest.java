@@ -154,6 +154,7 @@ class EveryTopicConfigTest {
                 "memory",
                 "segment");
         walk.addShownBy("delivery.delay.ms", "kafka/DelayedMessagesTest");
+        walk.addShownBy("retention.mode", "amqp/AcknowledgedRetentionTest");
         walk.addShownBy("durability", "storage/DurabilityChangeTest");
         walk.add(
                 "remote.storage.enable",

@@ -5,11 +5,11 @@ package io.mortise.tests.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mortise.kernel.held.HeldDirectory;
-import io.mortise.kernel.held.HeldLimits;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.OpenSecurity;
 import io.mortise.kernel.held.BrokerHeldMessages;
+import io.mortise.kernel.held.HeldDirectory;
+import io.mortise.kernel.held.HeldLimits;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.state.LogScan;
 import io.mortise.spi.TenantId;

@@ -68,20 +68,20 @@ final class RetryingPartition {
     @Nullable Read read(long offset, long end, int maxBytes) throws IOException {
         while (true) {
             var answer = new CompletableFuture<FetchedBatches>();
-            UnwatchedReads.read(led(),
-                            offset,
-                            maxBytes,
-                            Visibility.COMMITTED,
-                            Runnable::run,
-                            (batches, refusal) -> {
-                                if (batches == null || refusal != null) {
-                                    answer.completeExceptionally(
-                                            new RefusedException(
-                                                    refusal == null ? unknown() : refusal));
-                                } else {
-                                    answer.complete(batches);
-                                }
-                            });
+            UnwatchedReads.read(
+                    led(),
+                    offset,
+                    maxBytes,
+                    Visibility.COMMITTED,
+                    Runnable::run,
+                    (batches, refusal) -> {
+                        if (batches == null || refusal != null) {
+                            answer.completeExceptionally(
+                                    new RefusedException(refusal == null ? unknown() : refusal));
+                        } else {
+                            answer.complete(batches);
+                        }
+                    });
             try (FetchedBatches batches = answer.join()) {
                 if (batches.sizeInBytes() > 0) {
                     return below(end, batches);

@@ -34,8 +34,8 @@ import java.util.stream.Collectors;
 /**
  * Deletes the records that no queue needs from topics whose {@link RetentionMode} asks for it (ADR
  * 65). A pass deletes only records that were already there at the previous pass. It moves a
- * partition's start to the first needed record, and thins out the closed extents behind that.
- * Works on a serial executor of its own.
+ * partition's start to the first needed record, and thins out the closed extents behind that. Works
+ * on a serial executor of its own.
  */
 final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AcknowledgedRetention.class);
@@ -48,12 +48,15 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
 
     private static final int EXTENTS_PER_PASS = 64;
 
-    /** The search for dormant readers takes at most one part in this many of the time. */
+    /** Passes are skipped so that the search for dormant readers takes 2 % of the time. */
     private static final int SEARCH_SPACING = 50;
+
+    private static final int MAX_SKIPPED_PASSES = 5;
 
     private final DeliveryServices services;
     private final QueueRegistry queues;
     private final OtherReaders readers;
+    private final long periodNanos;
     private final Executor lane;
     private final Registration changes;
     private final Registration passes;
@@ -90,6 +93,7 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
         this.services = services;
         this.queues = queues;
         this.readers = readers;
+        this.periodNanos = periodNanos;
         this.nextPassNanos = services.clock().nanoTime();
         this.lane = new SerialExecutor(services.scheduler()::execute);
         this.changes = services.topics().onChange(lane, this);
@@ -189,7 +193,9 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
 
     private void reclaim(List<Candidate> candidates) {
         candidates.removeIf(
-                it -> it.extents.isEmpty() && it.needs.firstNeeded() <= it.partition.logStartOffset());
+                it ->
+                        it.extents.isEmpty()
+                                && it.needs.firstNeeded() <= it.partition.logStartOffset());
         if (!findOtherReaders(candidates)) {
             return;
         }
@@ -213,7 +219,10 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
     private boolean findOtherReaders(List<Candidate> candidates) {
         List<Candidate> automatic =
                 candidates.stream()
-                        .filter(it -> RetentionMode.inForce(it.partition.topic()) == RetentionMode.AUTO)
+                        .filter(
+                                it ->
+                                        RetentionMode.inForce(it.partition.topic())
+                                                == RetentionMode.AUTO)
                         .toList();
         for (Candidate it : automatic) {
             if (it.needs.readByOtherProtocols()) {
@@ -224,7 +233,8 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
                 automatic.stream().map(it -> it.partition.topic()).collect(Collectors.toSet());
         long beganNanos = services.clock().nanoTime();
         boolean found = readers.findDormant(searched);
-        nextPassNanos = beganNanos + SEARCH_SPACING * (services.clock().nanoTime() - beganNanos);
+        long pauseNanos = SEARCH_SPACING * (services.clock().nanoTime() - beganNanos);
+        nextPassNanos = beganNanos + Math.min(pauseNanos, MAX_SKIPPED_PASSES * periodNanos);
         return found;
     }
 

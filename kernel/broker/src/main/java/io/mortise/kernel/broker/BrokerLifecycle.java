@@ -360,7 +360,8 @@ final class BrokerLifecycle implements AutoCloseable {
         Duration oldTransaction =
                 Duration.ofSeconds(options.config().monitoring().oldTransactionSeconds());
         var alarms =
-                new Alarms(environment, logs.logs(), plugins, memory, this::topicName, oldTransaction);
+                new Alarms(
+                        environment, logs.logs(), plugins, memory, this::topicName, oldTransaction);
         readiness.alarms(opened(alarms, Alarms::close)::active);
     }
 

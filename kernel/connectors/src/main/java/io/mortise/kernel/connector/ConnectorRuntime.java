@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
-import io.mortise.spi.broker.Topic;
 import io.mortise.kernel.connector.ConnectorStatus.State;
 import io.mortise.kernel.connector.convert.Formats;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
@@ -17,6 +16,7 @@ import io.mortise.kernel.metadata.MetadataRecord.ConnectorRemoved;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.ConnectorProvider;
 import io.mortise.spi.connector.FormatProvider;

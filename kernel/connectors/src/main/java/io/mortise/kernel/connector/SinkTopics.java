@@ -40,7 +40,8 @@ final class SinkTopics {
 
     /** Returns true if a definition selects a topic, even if its plugin is not there. */
     static boolean isSelected(ConnectorDefinition definition, Topic topic) {
-        String regex = definition.settings().getOrDefault(ConnectorSettings.TOPICS_REGEX, "").strip();
+        String regex =
+                definition.settings().getOrDefault(ConnectorSettings.TOPICS_REGEX, "").strip();
         if (!definition.tenant().equals(topic.tenant())) {
             return false;
         }

@@ -29,7 +29,8 @@ final class RangeReader implements Records.Reader {
     RangeReader(DeliveryServices services, Partition partition, Executor loop) {
         this.partition = partition;
         this.clock = services.clock();
-        this.log = new LogReader(new LoopTurn(loop, services.buffers()), services.scheduler(), true);
+        this.log =
+                new LogReader(new LoopTurn(loop, services.buffers()), services.scheduler(), true);
         this.source = new BatchWalk.Source(partition);
     }
 

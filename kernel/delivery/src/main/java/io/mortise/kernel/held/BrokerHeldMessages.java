@@ -153,7 +153,10 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         if (fullDisk != null) {
             throw new RefusedException(
                     Reason.STORAGE_UNAVAILABLE,
-                    "held messages for topic '" + topic.name() + "' cannot be written: " + fullDisk);
+                    "held messages for topic '"
+                            + topic.name()
+                            + "' cannot be written: "
+                            + fullDisk);
         }
         long undecided =
                 messages.stream()

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.held;
 
-import io.mortise.spi.broker.Topics;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.state.LogScan;
@@ -12,6 +11,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.netty.buffer.ByteBuf;
 
@@ -46,7 +46,8 @@ final class HeldOpening {
     private HeldOpening(Topics topics) {
         state =
                 new HeldState(
-                        new HeldIndex(id -> topics.find(id) instanceof Topic it ? it.tenant() : null));
+                        new HeldIndex(
+                                id -> topics.find(id) instanceof Topic it ? it.tenant() : null));
     }
 
     /** Fails with a {@link RefusedException}; as UNSUPPORTED if another try is of no use. */
@@ -58,7 +59,12 @@ final class HeldOpening {
                         : services.topics()
                                 .create(new TopicSpec(TenantId.DEFAULT, TOPIC, 1, CONFIGS, true));
         return there.thenCompose(
-                topic -> topic.opened().thenCompose(_ -> new HeldOpening(services.topics()).read(services, topic)));
+                topic ->
+                        topic.opened()
+                                .thenCompose(
+                                        _ ->
+                                                new HeldOpening(services.topics())
+                                                        .read(services, topic)));
     }
 
     private CompletionStage<Opened> read(DeliveryServices services, Topic topic) {

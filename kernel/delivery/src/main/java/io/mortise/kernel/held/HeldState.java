@@ -2,10 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.held;
 
-import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.held.HeldRecords.Append;
 import io.mortise.kernel.held.HeldRecords.Source;
-import io.mortise.kernel.held.HeldRecords.Stored;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -13,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Function;
 
 /** What the log of held messages adds up to, without their bytes. Used by one thread at a time. */
 final class HeldState {

@@ -67,8 +67,13 @@ final class Indexing {
         if (next >= end || readBytes >= RUN_BYTES) {
             done.accept(this);
         } else {
-            UnwatchedReads.read(partition,
-                    next, STEP_BYTES, Visibility.COMMITTED, scheduler::execute, this::completed);
+            UnwatchedReads.read(
+                    partition,
+                    next,
+                    STEP_BYTES,
+                    Visibility.COMMITTED,
+                    scheduler::execute,
+                    this::completed);
         }
     }
 

@@ -2,11 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.record.BatchFormat;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.LogSlice;
 import io.mortise.spi.storage.LogStorage;
-import io.netty.buffer.Unpooled;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -78,7 +76,7 @@ final class ExtentThinning {
             nextNeeded++;
         }
         boolean isNeeded = nextNeeded < needed.length && needed[nextNeeded] < to;
-        if (isNeeded || BatchFormat.producerId(Unpooled.wrappedBuffer(batch), 0) >= 0) {
+        if (isNeeded || BatchHeader.producerId(batch, 0) >= 0) {
             keptBytes += batch.remaining();
             kept.add(ByteBuffer.allocate(batch.remaining()).put(batch).flip());
         } else {

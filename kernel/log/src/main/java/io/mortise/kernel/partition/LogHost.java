@@ -48,7 +48,7 @@ import java.util.stream.Stream;
  * <p>Any thread; nothing but {@link #register} and {@link #close()} blocks.
  */
 public final class LogHost implements AutoCloseable {
-    /** The only internal topic that clients fill directly, so a full disk refuses its appends. */
+    /** The internal topic of held messages. Its writer refuses new ones at a full disk. */
     public static final String HELD_TOPIC = "__mortise_held";
 
     private static final Logger LOG = LoggerFactory.getLogger(LogHost.class);

@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.kernel.record.TransactionMarker;
+import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

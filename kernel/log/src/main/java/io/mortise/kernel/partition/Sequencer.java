@@ -42,8 +42,7 @@ final class Sequencer {
         this.context = context;
         this.status = log.status();
         this.rounds = log.rounds();
-        this.holdsClientRecords =
-                !log.topic().internal();
+        this.holdsClientRecords = !log.topic().internal();
         PartitionOptions options = context.options();
         this.ringFull = busy("the ring of " + options.ringBytes() + " bytes is full");
         this.writerBehind = busy(options.unwrittenBytes() + " bytes wait to be written");

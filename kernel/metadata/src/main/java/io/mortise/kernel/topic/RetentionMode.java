@@ -34,7 +34,9 @@ public enum RetentionMode {
     /** Returns the mode that applies to a topic, given its other configs. */
     public static RetentionMode inForce(Topic topic) {
         RetentionMode mode = configured(topic);
-        if (mode == LIMITS || topic.internal() || !topic.config("cleanup.policy").equals("delete")) {
+        if (mode == LIMITS
+                || topic.internal()
+                || !topic.config("cleanup.policy").equals("delete")) {
             return LIMITS;
         }
         return mode == AUTO && hasChosenRetention(topic) ? LIMITS : mode;

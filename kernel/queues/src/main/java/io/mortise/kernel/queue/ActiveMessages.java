@@ -255,11 +255,11 @@ final class ActiveMessages extends MessageSource {
             return false;
         }
         AttachedConsumer holder = order == null ? null : order.holder(record.offset());
-        boolean taken = true;
+        boolean taken;
         if (holder == null) {
             taken = dispatcher().consumers().hand(this, record);
         } else {
-            dispatcher().consumers().give(holder, this, record);
+            taken = dispatcher().consumers().give(holder, this, record);
         }
         if (taken && from != null) {
             from.remove(record.offset());

@@ -8,6 +8,7 @@ import io.mortise.kernel.delivery.RecordView;
 import io.mortise.kernel.timer.TimerService;
 import io.mortise.kernel.timer.TimerWheel;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.queue.ConsumerSpec;
 
@@ -279,7 +280,9 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         }
         takenTag = Math.max(takenTag, tag);
         while (!underWay.isEmpty() && underWay.element().lastTag() <= tag) {
-            bytesUnderWay -= underWay.remove().bytes();
+            DeliveryBatch shown = underWay.remove();
+            bytesUnderWay -= shown.bytes();
+            shown.releaseReserved();
         }
         if (!spec().settles()) {
             acknowledgeUpTo(tag);
@@ -295,6 +298,14 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
             at = unsettled.youngest();
         }
         takenTag = lastTag;
+        dropUnderWay();
+    }
+
+    private void dropUnderWay() {
+        underWay.forEach(DeliveryBatch::releaseReserved);
+        if (filling != null) {
+            filling.releaseReserved();
+        }
         underWay.clear();
         bytesUnderWay = 0;
         filling = null;
@@ -335,8 +346,16 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         return !cancelled && spec().prefetch() > 0;
     }
 
-    /** Gets a message, sent with {@link #send}; whether it is the first of those. */
-    boolean give(MessageSource source, RecordView record) {
+    DeliveryMemory newDeliveryMemory() {
+        return new DeliveryMemory(queue.lane(), () -> dispatcher().goOn());
+    }
+
+    /**
+     * Gets a message, sent with {@link #send}; whether it is the first of those.
+     *
+     * @param reserved taken: the memory of a large message, or null
+     */
+    boolean give(MessageSource source, RecordView record, @Nullable Registration reserved) {
         long offset = record.offset();
         boolean first = filling == null;
         DeliveryBatch deliveryBatch = filling;
@@ -344,6 +363,9 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
             deliveryBatch =
                     new DeliveryBatch(refusals, lastTag + 1, queue.lane().delivery().nowMillis());
             filling = deliveryBatch;
+        }
+        if (reserved != null) {
+            deliveryBatch.addReserved(reserved);
         }
         RecordCopy copy = record.copy();
         int returns = source.returns(offset);
@@ -389,6 +411,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     /** The queue is gone. */
     void end(Refusal reason) {
         closed = true;
+        dropUnderWay();
         changeWithin(-1);
         end.execute(() -> end.end(reason));
     }

@@ -5,7 +5,9 @@ package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.RecordView;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.queue.QueueOptions;
+import io.mortise.spi.runtime.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ final class Consumers {
             new TreeMap<>(Comparator.reverseOrder());
 
     private final List<AttachedConsumer> touched = new ArrayList<>(0);
+
+    /** Null until the first large message. */
+    private @Nullable DeliveryMemory memory;
 
     /** How often somebody took messages. */
     private long turns;
@@ -153,6 +158,9 @@ final class Consumers {
 
     void closed(AttachedConsumer consumer) {
         all.remove(consumer);
+        if (all.isEmpty()) {
+            releaseMemory();
+        }
         if (consumer.listed) { // or it would keep its plugin's classes until the next message
             free.get(consumer.spec().priority()).remove(consumer);
             consumer.listed = false;
@@ -162,6 +170,9 @@ final class Consumers {
 
     /** Whether somebody has room. */
     boolean room() {
+        if (memory != null && memory.waits()) {
+            return false;
+        }
         for (ArrayDeque<AttachedConsumer> equals : free.values()) {
             while (!equals.isEmpty()) {
                 if (mayGet(equals.element())) {
@@ -187,8 +198,9 @@ final class Consumers {
                 AttachedConsumer next = equals.remove();
                 boolean room = mayGet(next);
                 boolean gets = room && next.mayRead(record.address());
-                if (gets) {
-                    give(next, source, record);
+                if (gets && !give(next, source, record)) {
+                    equals.addFirst(next);
+                    return false;
                 }
                 next.listed = room && mayGet(next);
                 if (next.listed) {
@@ -202,12 +214,31 @@ final class Consumers {
         return nobodyMayRead(record);
     }
 
-    /** Gives a message to one that {@linkplain #mayGet may get} it. */
-    void give(AttachedConsumer consumer, MessageSource source, RecordView record) {
-        if (consumer.give(source, record)) {
+    /**
+     * Gives a message to one that {@linkplain #mayGet may get} it.
+     *
+     * @return false if the message has to wait for memory
+     */
+    boolean give(AttachedConsumer consumer, MessageSource source, RecordView record) {
+        Registration reserved = null;
+        if (record.payloadBytes() > MemoryBudget.SMALL_BYTES) {
+            memory = memory == null ? consumer.newDeliveryMemory() : memory;
+            reserved = memory.take(record.payloadBytes());
+            if (reserved == null) {
+                return false;
+            }
+        }
+        if (consumer.give(source, record, reserved)) {
             touched.add(consumer);
         }
         counters.delivered.add(1);
+        return true;
+    }
+
+    private void releaseMemory() {
+        if (memory != null) {
+            memory.release();
+        }
     }
 
     private boolean nobodyMayRead(RecordView record) {
@@ -237,6 +268,7 @@ final class Consumers {
     /** The queue is gone. */
     void end(Refusal reason) {
         List.copyOf(all).forEach(each -> each.end(reason));
+        releaseMemory();
         all.clear();
         free.clear();
         touched.clear();

@@ -4,6 +4,7 @@
 package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.RecordCopy;
+import io.mortise.spi.Registration;
 import io.mortise.spi.queue.DeathReason;
 
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,9 @@ final class DeliveryBatch {
     /** Why each is dead; null if they live. */
     private @Nullable List<DeathReason> deaths;
 
+    /** The memory of its large messages; null if it has none. */
+    private @Nullable List<Registration> reserved;
+
     private long bytes;
 
     DeliveryBatch(int refusals, long firstTag, long nowMillis) {
@@ -58,6 +62,19 @@ final class DeliveryBatch {
             deaths.add(death);
         }
         bytes += message.sizeBytes();
+    }
+
+    void addReserved(Registration memory) {
+        reserved = reserved == null ? new ArrayList<>(2) : reserved;
+        reserved.add(memory);
+    }
+
+    /** Called on the lane when the consumer has taken the messages, or will not. */
+    void releaseReserved() {
+        if (reserved != null) {
+            reserved.forEach(Registration::close);
+            reserved = null;
+        }
     }
 
     int partition(int at) {

@@ -3,13 +3,14 @@
 
 package io.mortise.kernel.queue;
 
-import org.jspecify.annotations.Nullable;
-import io.mortise.spi.Refusal;
-import io.mortise.spi.broker.AddressFilter;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.RetentionHold;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;

@@ -60,7 +60,8 @@ final class AmqpServer implements Protocol, ProtocolQueues, TopicNaming {
         this.context = context;
         this.settings = settings;
         this.counters = Counters.in(context.metrics());
-        this.usage = new Usage(settings, new Limits(context.definitions()));
+        this.usage =
+                new Usage(settings, new Limits(context.definitions()), context.broker().memory());
         this.hosts = new VirtualHosts(context, traffic);
         this.queues = new AdministeredQueues(hosts);
         this.gauge =

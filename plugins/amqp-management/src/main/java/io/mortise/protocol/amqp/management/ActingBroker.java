@@ -1,13 +1,13 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
-import io.mortise.spi.runtime.MemoryBudget;
 
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;

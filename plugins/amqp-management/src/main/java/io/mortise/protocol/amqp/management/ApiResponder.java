@@ -12,11 +12,13 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Everything below {@code /api}, for those who log in. */
 final class ApiResponder implements Responder {
     private static final String ROOT = "/api/";
+    private static final Set<String> PAGES = Set.of("/", "/index.html");
     private static final Pattern MESSAGES =
             Pattern.compile("/api/(exchanges/.*/publish|queues/.*/get)/?");
 
@@ -36,6 +38,10 @@ final class ApiResponder implements Responder {
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
         // Who was told an address with a slash at its end sends two.
         String path = uri.rawPath().replaceFirst("^/+", "/");
+        if (request.method().equals("GET") && PAGES.contains(path)) {
+            return LandingPage.answer(
+                    inside.context().broker(), request.headers().get(HttpHeaderNames.HOST));
+        }
         if (!path.startsWith(ROOT)) {
             throw ApiException.notFound();
         }

@@ -11,6 +11,7 @@ import io.mortise.protocol.amqp.session.Limits;
 import io.mortise.protocol.amqp.session.Usage;
 import io.mortise.protocol.amqp.traffic.Traffic;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.testing.MemoryBroker;
 import io.netty.channel.DefaultEventLoop;
@@ -39,7 +40,7 @@ public final class TestApi {
         Traffic traffic = new Traffic();
         hosts = new VirtualHosts(memory, traffic);
         AmqpSettings settings = new AmqpSettings(1 << 20, 131_072, 3, 60, 10, 0, -1, -1, -1);
-        Usage usage = new Usage(settings, new Limits(memory.definitions()));
+        Usage usage = new Usage(settings, new Limits(memory.definitions()), MemoryBudget.UNLIMITED);
         Counters counters = Counters.in(memory.metrics());
         inside = new ManagementContext(memory, settings, counters, usage, traffic, hosts, List::of);
         routes = Api.routes(inside);

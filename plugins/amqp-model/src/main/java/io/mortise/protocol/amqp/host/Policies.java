@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
+import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.plugin.Definitions;
 import io.mortise.spi.security.RegularExpressions;
@@ -35,6 +36,7 @@ public final class Policies {
 
     private final TenantId tenant;
     private final Definitions definitions;
+    private final HostLimits limits;
     private final Supplier<CompletionStage<Void>> applied;
     private final Map<Kind, Map<String, Entry>> all = new EnumMap<>(Kind.class);
 
@@ -69,7 +71,12 @@ public final class Policies {
     /**
      * @param applied completes when all that is known here holds for every queue and exchange
      */
-    Policies(TenantId tenant, Definitions definitions, Supplier<CompletionStage<Void>> applied) {
+    Policies(
+            TenantId tenant,
+            Definitions definitions,
+            HostLimits limits,
+            Supplier<CompletionStage<Void>> applied) {
+        this.limits = limits;
         this.tenant = tenant;
         this.definitions = definitions;
         this.applied = applied;
@@ -102,6 +109,13 @@ public final class Policies {
      */
     public CompletionStage<Boolean> put(Kind kind, Policy policy, Executor executor) {
         check(kind, policy);
+        AmqpException refusal =
+                find(kind, policy.name()) == null
+                        ? limits.refusal(HostLimits.Kind.POLICY, policy.name(), of(kind).size())
+                        : null;
+        if (refusal != null) {
+            return CompletableFuture.failedFuture(refusal);
+        }
         Set<String> idle = PolicyKeys.withoutEffect(policy.definition().keySet());
         if (!idle.isEmpty()) {
             LOG.warn(

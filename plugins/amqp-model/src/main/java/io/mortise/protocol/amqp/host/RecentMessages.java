@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The last messages of exchanges that give them to queues which are bound later. In memory: a start
@@ -23,9 +24,16 @@ public final class RecentMessages {
     /** Of one exchange; beyond, the oldest go. */
     private static final long MOST_BYTES = 16 * 1024 * 1024;
 
+    /** Of all exchanges of a virtual host; beyond it, the one that adds gives up its oldest. */
+    private static final long MAX_TOTAL_BYTES = 64 * 1024 * 1024;
+
+    /** Counted for each message in the total, beside its properties and body. */
+    private static final int OVERHEAD_BYTES = 256;
+
     private static final String NOT_KEPT = "x-recent-history-no-store";
 
     private final ConcurrentMap<String, History> all = new ConcurrentHashMap<>();
+    private final AtomicLong totalBytes = new AtomicLong();
 
     /** A message as it was published. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -71,19 +79,48 @@ public final class RecentMessages {
 
     /** The exchange is gone. */
     void forget(String exchange) {
-        all.remove(exchange);
+        History history = all.remove(exchange);
+        if (history != null) {
+            history.clear();
+        }
     }
 
-    private static final class History {
+    private static long heapBytes(Remembered message) {
+        return (long) OVERHEAD_BYTES
+                + message.properties().asBuffer().readableBytes()
+                + message.body().length;
+    }
+
+    private final class History {
         private final Deque<Remembered> messages = new ArrayDeque<>();
         private long bytes;
+        private boolean forgotten;
 
         synchronized void add(Remembered message, long most) {
+            if (forgotten) {
+                return;
+            }
             messages.add(message);
             bytes += message.body().length;
-            while (messages.size() > most || bytes > MOST_BYTES && messages.size() > 1) {
-                bytes -= messages.remove().body().length;
+            totalBytes.addAndGet(heapBytes(message));
+            while (messages.size() > most
+                    || (bytes > MOST_BYTES && messages.size() > 1)
+                    || (totalBytes.get() > MAX_TOTAL_BYTES && !messages.isEmpty())) {
+                removeOldest();
             }
+        }
+
+        synchronized void clear() {
+            forgotten = true;
+            while (!messages.isEmpty()) {
+                removeOldest();
+            }
+        }
+
+        private void removeOldest() {
+            Remembered oldest = messages.remove();
+            bytes -= oldest.body().length;
+            totalBytes.addAndGet(-heapBytes(oldest));
         }
 
         synchronized List<Remembered> messages() {

@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
+import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
+import io.mortise.protocol.amqp.host.HostLimits.Kind;
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.RoutingKeys;
 import io.mortise.protocol.amqp.routing.Binding;
@@ -46,8 +48,8 @@ import java.util.function.Supplier;
 
 /**
  * The exchanges, bindings and queues of one virtual host. Any thread; stages complete on the
- * executor that was given, or fail there with an {@link
- * io.mortise.protocol.amqp.codec.AmqpException} or a {@link RefusedException}.
+ * executor that was given, or fail there with an {@link AmqpException} or a {@link
+ * RefusedException}.
  */
 public final class VirtualHost {
     /** To which every queue is bound by its name. */
@@ -71,6 +73,7 @@ public final class VirtualHost {
     private final Queues queues;
     private final Definitions definitions;
     private final Clock clock;
+    private final HostLimits limits;
     private final Policies policies;
     private final TopicPermissions topicPermissions;
     private final QueueKeeper keeper;
@@ -105,7 +108,8 @@ public final class VirtualHost {
         this.filters = new BoundFilters(tenant, topics, table);
         this.definitions = context.definitions();
         this.clock = context.clock();
-        this.policies = new Policies(tenant, definitions, () -> applied);
+        this.limits = new HostLimits(name, context.broker().memory());
+        this.policies = new Policies(tenant, definitions, limits, () -> applied);
         this.topicPermissions = new TopicPermissions(tenant, definitions, context.accessControl());
         this.keeper = new QueueKeeper(this, tenant, context);
         this.streams = new Streams(tenant, topics, queues);
@@ -179,6 +183,10 @@ public final class VirtualHost {
     }
 
     private CompletionStage<Exchange> add(Exchange wanted, Executor executor) {
+        AmqpException refusal = limits.refusal(Kind.EXCHANGE, wanted.name(), table.exchangeCount());
+        if (refusal != null) {
+            return CompletableFuture.failedFuture(refusal);
+        }
         if (!wanted.durable()) {
             Exchange there = table.add(wanted);
             return CompletableFuture.completedFuture(there == null ? wanted : there);
@@ -268,6 +276,11 @@ public final class VirtualHost {
                     DeclaredQueue there = queue(wanted.name());
                     if (there != null) {
                         return CompletableFuture.completedFuture(new Declaration(there, false));
+                    }
+                    AmqpException refusal =
+                            limits.refusal(Kind.QUEUE, wanted.name(), declared.size());
+                    if (refusal != null) {
+                        return CompletableFuture.failedFuture(refusal);
                     }
                     boolean isStream = StreamArguments.isStream(wanted.arguments());
                     CompletionStage<Void> ready =
@@ -382,9 +395,21 @@ public final class VirtualHost {
                     if (table.has(binding)) {
                         return CompletableFuture.completedFuture(null);
                     }
+                    AmqpException refusal = refusal(binding);
+                    if (refusal != null) {
+                        return CompletableFuture.failedFuture(refusal);
+                    }
                     DeclaredQueue queue = binding.toQueue() ? queue(binding.destination()) : null;
                     return add(binding, filters.add(binding, queue, executor), executor);
                 });
+    }
+
+    private @Nullable AmqpException refusal(Binding binding) {
+        String to = binding.destination();
+        AmqpException refusal = limits.refusal(Kind.BINDING, to, table.bindingCount());
+        return refusal == null && binding.toQueue()
+                ? limits.refusal(Kind.BINDING_OF_QUEUE, to, table.bindingCount(to))
+                : refusal;
     }
 
     /**

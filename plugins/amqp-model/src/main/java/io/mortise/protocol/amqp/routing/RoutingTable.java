@@ -32,6 +32,7 @@ public final class RoutingTable {
     private final Map<String, Node> exchanges = new HashMap<>();
     private final Map<String, Set<Binding>> byQueue = new HashMap<>();
     private Function<String, @Nullable String> alternates = _ -> null;
+    private int bindingCount;
     private long changes;
     private volatile long version;
 
@@ -187,6 +188,36 @@ public final class RoutingTable {
         }
     }
 
+    /** Returns the number of exchanges. */
+    public int exchangeCount() {
+        lock.readLock().lock();
+        try {
+            return exchanges.size();
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /** Returns the number of {@link #bindings}. */
+    public int bindingCount() {
+        lock.readLock().lock();
+        try {
+            return bindingCount;
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /** Returns the number of {@link #bindingsTo} a queue. */
+    public int bindingCount(String queue) {
+        lock.readLock().lock();
+        try {
+            return byQueue.getOrDefault(queue, Set.of()).size();
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
     /** Whether there are bindings from the exchange. */
     public boolean isUsed(String exchange) {
         lock.readLock().lock();
@@ -248,6 +279,7 @@ public final class RoutingTable {
             if (!source.from.add(binding)) {
                 return false;
             }
+            bindingCount++;
             source.matching.add(binding);
             if (!binding.toQueue()) {
                 source.toExchanges.add(binding);
@@ -340,6 +372,7 @@ public final class RoutingTable {
             return;
         }
         removed.exchanges().add(node.exchange);
+        bindingCount -= node.from.size();
         for (Binding binding : node.from) {
             removed.bindings().add(binding);
             Set<Binding> to = destination(binding);
@@ -356,6 +389,7 @@ public final class RoutingTable {
             return;
         }
         removed.bindings().add(binding);
+        bindingCount--;
         source.matching.remove(binding);
         source.toExchanges.remove(binding);
         Set<Binding> to = destination(binding);

@@ -10,6 +10,7 @@ import io.mortise.protocol.amqp.host.Policy.Target;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.testing.MemoryDefinitions;
 
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ class PoliciesTest {
                 new Policies(
                         TenantId.DEFAULT,
                         definitions,
+                        new HostLimits("/", MemoryBudget.UNLIMITED),
                         () -> CompletableFuture.completedFuture(null));
         definitions.onChange(
                 (name, text) -> StoredDefinition.read(name, text, new Follower(following)));

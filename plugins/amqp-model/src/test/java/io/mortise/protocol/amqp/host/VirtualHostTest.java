@@ -3,6 +3,7 @@
 package io.mortise.protocol.amqp.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
@@ -199,5 +200,26 @@ class VirtualHostTest {
         assertThat(host.queues())
                 .extracting(it -> it.queue().spec().options().maxMessages())
                 .containsExactlyInAnyOrder(-1L, 3L);
+    }
+
+    @Test
+    void exchangesAreRefusedAtTheirLimitUntilOneIsDeleted() {
+        for (int i = host.table().exchangeCount(); i < 100_000; i++) {
+            exchange("x" + i, ExchangeType.DIRECT, false, false);
+        }
+        exchange("x99", ExchangeType.DIRECT, false, false);
+        assertThatThrownBy(() -> exchange("more", ExchangeType.DIRECT, false, false))
+                .hasMessageContaining(
+                        "'more': vhost '/' has reached the limit of 100000 exchanges");
+
+        queue("q", false, null, Map.of());
+        bind("x99", "q", "a");
+        bind("x99", "q", "b");
+        bind("x98", "q", "a");
+        await(host.deleteExchange("x99", HERE));
+        assertThat(host.table().bindingCount()).isEqualTo(1);
+        delete("q");
+        assertThat(host.table().bindingCount()).isZero();
+        exchange("more", ExchangeType.DIRECT, false, false);
     }
 }

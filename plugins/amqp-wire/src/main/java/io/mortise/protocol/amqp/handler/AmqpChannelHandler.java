@@ -7,6 +7,7 @@ import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.codec.frame.FrameReader;
 import io.mortise.protocol.amqp.codec.frame.Frames;
+import io.mortise.protocol.amqp.codec.frame.PayloadDecoder.ContentHeader;
 import io.mortise.protocol.amqp.codec.method.BasicPublish;
 import io.mortise.protocol.amqp.codec.method.ChannelClose;
 import io.mortise.protocol.amqp.codec.method.ChannelCloseOk;
@@ -205,9 +206,7 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
         try {
             boolean whole =
                     type == Frames.HEADER
-                            ? content.header(
-                                    handlers.loop().decoder().header(payload),
-                                    handlers.settings().maxMessageBytes())
+                            ? contentHeader(channel, payload)
                             : content.body(payload, allocator);
             if (whole) {
                 BasicProperties properties = content.properties();
@@ -216,6 +215,15 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
         } catch (AmqpException e) {
             Steps.fail(channel, method, e);
         }
+    }
+
+    /** Returns true if the message has no body. */
+    private boolean contentHeader(ClientChannel channel, ByteBuf payload) {
+        int headerSize = payload.readableBytes();
+        ContentHeader came = handlers.loop().decoder().header(payload);
+        boolean whole = channel.content().header(came, handlers.settings().maxMessageBytes());
+        channel.incoming().begin(headerSize + came.bodySize());
+        return whole;
     }
 
     private void method(ClientChannel channel, Method method) {

@@ -22,11 +22,13 @@ import io.mortise.protocol.amqp.session.AmqpSettings;
 import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.protocol.amqp.session.ClientConnection.State;
+import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Publisher;
 import io.mortise.spi.security.Principal;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** Class connection: the handshake, and the end (AMQP 0-9-1, 2.2.4). */
 final class ConnectionHandler {
@@ -47,6 +50,11 @@ final class ConnectionHandler {
 
     /** AMQP 0-9, which says the same, as RabbitMQ has it. */
     private static final byte[] OLDER_HEADER = {'A', 'M', 'Q', 'P', 1, 1, 0, 9};
+
+    /** How long connection.open waits for a broker that is starting. */
+    private static final int START_WAIT_MILLIS = 60_000;
+
+    private static final int START_POLL_MILLIS = 100;
 
     private final Broker broker;
     private final VirtualHosts hosts;
@@ -189,13 +197,48 @@ final class ConnectionHandler {
         }
         connection.entered(principal);
         connection.counted(connection.loop().usage().connect(connection.userName(), name));
-        Publisher publisher = publisher(connection, principal);
-        connection.opened(hosts.of(principal.tenant()).name(), publisher);
-        connection.frames().method(0, new ConnectionOpenOk(""));
-        LOG.debug("{} connected to vhost '{}'", connection, name);
+        open(connection, method, principal, 0);
     }
 
-    private Publisher publisher(ClientConnection connection, Principal principal) {
+    /** Answers connection.open as soon as the broker has recovered its queues. */
+    private void open(
+            ClientConnection connection, ConnectionOpen method, Principal principal, int waited) {
+        Publisher publisher = publisher(connection, principal);
+        if (publisher != null) {
+            connection.opened(hosts.of(principal.tenant()).name(), publisher);
+            connection.frames().method(0, new ConnectionOpenOk(""));
+            LOG.debug("{} connected to vhost '{}'", connection, method.virtualHost());
+        } else if (waited >= START_WAIT_MILLIS) {
+            throw new AmqpException(
+                    ReplyCode.CONNECTION_FORCED, "the broker is not ready; connect again later");
+        } else {
+            connection.pause(ClientConnection.WORKING);
+            Runnable retry = () -> retry(connection, method, principal, waited + START_POLL_MILLIS);
+            connection
+                    .loop()
+                    .executor()
+                    .schedule(
+                            () -> {
+                                if (connection.state() == State.OPENING) {
+                                    connection.goOn(retry);
+                                }
+                            },
+                            START_POLL_MILLIS,
+                            TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void retry(
+            ClientConnection connection, ConnectionOpen method, Principal principal, int waited) {
+        try {
+            open(connection, method, principal, waited);
+        } catch (AmqpException e) {
+            Steps.fail(connection, method, e);
+        }
+    }
+
+    /** Returns null while the broker is not ready. */
+    private @Nullable Publisher publisher(ClientConnection connection, Principal principal) {
         try {
             Publisher publisher =
                     broker.messages()
@@ -205,8 +248,11 @@ final class ConnectionHandler {
                                     connection.loop().executor(),
                                     connection.gate()::publishable);
             return new TracedPublisher(publisher, broker.tracing(), connection);
-        } catch (RefusedException notReady) {
-            throw Refusals.error(notReady.refusal());
+        } catch (RefusedException refused) {
+            if (refused.refusal().reason() == Reason.NOT_READY) {
+                return null;
+            }
+            throw Refusals.error(refused.refusal());
         }
     }
 

@@ -70,6 +70,7 @@ final class ConsumeHandler {
             throw new AmqpException(
                     ReplyCode.NOT_ALLOWED, "attempt to reuse consumer tag '" + tag + "'");
         }
+        channel.admitConsumer();
         VirtualHost host = host(client);
         if (method.queue().equals(ReplyQueues.NAME)) {
             Steps.then(
@@ -182,6 +183,7 @@ final class ConsumeHandler {
         access.readQueue(client, name);
         DeclaredQueue queue = QueueHandler.find(client, host(client), name);
         StreamReading.refuse("basic.get", queue, host(client));
+        channel.admitGet();
         queue.used();
         Steps.then(
                 channel,

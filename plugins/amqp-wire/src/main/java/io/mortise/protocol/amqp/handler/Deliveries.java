@@ -17,6 +17,7 @@ import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
+import io.netty.buffer.ByteBuf;
 
 /** Sends a queue's messages to one consumer. */
 class Deliveries implements QueueListener {
@@ -83,13 +84,15 @@ class Deliveries implements QueueListener {
 
     /** Writes the message that the mapping was loaded with. */
     void send(long tag, boolean redelivered, StoredMessage message) {
+        ByteBuf body = message.payload();
         channel.connection()
                 .frames()
                 .content(
                         channel.number(),
                         method(tag, redelivered, mapping),
                         mapping.properties(),
-                        message.payload());
+                        body);
+        channel.connection().memory().delivered(body.readableBytes());
         channel.connection().loop().countDelivery();
         consumer.flow().deliver(redelivered);
         if (tracing.active()) {

@@ -20,6 +20,7 @@ import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.protocol.amqp.session.Transaction;
 import io.mortise.protocol.amqp.traffic.Flow.Step;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.Principal;
@@ -71,7 +72,7 @@ final class PublishHandler {
             channel.connection().gate().published();
             Transaction transaction = channel.transaction();
             if (transaction != null) {
-                transaction.publish(method, properties, body);
+                transaction.publish(method, properties, body, channel.incoming().keep());
                 return;
             }
             long number = channel.confirms().isSelected() ? channel.confirms().number() : 0;
@@ -86,9 +87,40 @@ final class PublishHandler {
             if (!targets.bounded().isEmpty() && number > 0) {
                 outcome = whenCounted(channel, targets, outcome);
             }
-            publish(channel, method, properties, body, targets, outcome);
+            Registration memory = channel.incoming().publish();
+            if (memory == null) {
+                publish(channel, method, properties, body, targets, outcome);
+            } else {
+                publishReserved(channel, method, properties, body, targets, outcome, memory);
+            }
         } finally {
             body.release();
+            channel.incoming().release();
+        }
+    }
+
+    /** Keeps a message's memory until every copy of it is in the log or refused. */
+    private void publishReserved(
+            ClientChannel channel,
+            BasicPublish method,
+            BasicProperties properties,
+            ByteBuf body,
+            Targets targets,
+            PublishCallback outcome,
+            Registration memory) {
+        int[] missing = {Math.max(1, targets.count())};
+        PublishCallback releasing =
+                refusal -> {
+                    if (--missing[0] == 0) {
+                        memory.close();
+                    }
+                    outcome.completed(refusal);
+                };
+        try {
+            publish(channel, method, properties, body, targets, releasing);
+        } catch (RuntimeException e) {
+            memory.close();
+            throw e;
         }
     }
 

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.handler;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.mapping.OutboundMapping;
@@ -27,6 +29,7 @@ import java.util.concurrent.Executor;
  * that it is counted and hears of the queue's end. On the connection's loop.
  */
 final class StreamDeliveries extends Deliveries implements QueueConsumer, Messages.Listener {
+    private static final long MEMORY_RETRY_MILLIS = 200;
     private static final String OFFSET = "x-stream-offset";
 
     private final OutboundMapping mapping;
@@ -77,6 +80,15 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
     public boolean deliver(StoredMessage message) {
         if (!channel().isOpen() || !hasRoom()) {
             channel().refused(consumer());
+            return false;
+        }
+        if (channel().connection().memory().isShortOf(message.payload().readableBytes())) {
+            channel().refused(consumer());
+            channel()
+                    .connection()
+                    .loop()
+                    .executor()
+                    .schedule(channel()::resumeConsumers, MEMORY_RETRY_MILLIS, MILLISECONDS);
             return false;
         }
         mapping.load(message);

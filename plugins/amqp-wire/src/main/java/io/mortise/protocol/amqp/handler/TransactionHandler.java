@@ -14,6 +14,7 @@ import io.mortise.protocol.amqp.session.ChannelConsumer;
 import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.Transaction;
 import io.mortise.protocol.amqp.session.Transaction.Held;
+import io.mortise.spi.Registration;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,9 @@ final class TransactionHandler {
             messages.forEach(message -> steps.add(publish.commit(channel, message)));
         } finally {
             messages.forEach(message -> message.body().release());
+            List<Registration> memory = messages.stream().map(Held::memory).toList();
+            CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
+                    .whenComplete((_, _) -> memory.forEach(Registration::close));
         }
         for (ChannelConsumer consumer : transaction.settle()) {
             steps.add(consumer.consumer().settled().toCompletableFuture());

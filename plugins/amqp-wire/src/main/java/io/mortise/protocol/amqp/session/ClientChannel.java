@@ -3,6 +3,7 @@
 package io.mortise.protocol.amqp.session;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
+import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.codec.method.ChannelClose;
 import io.mortise.protocol.amqp.codec.method.Method;
 import io.mortise.protocol.amqp.traffic.Flow.Step;
@@ -20,9 +21,25 @@ import java.util.Map;
 
 /** One channel of a connection. On its loop. */
 public final class ClientChannel {
+    /** Deliveries that a channel may have unacknowledged, whatever its prefetch counts are. */
+    static final int MAX_UNSETTLED = 1_000_000;
+
+    /** Includes cancelled consumers that still have unacknowledged deliveries. */
+    static final int MAX_CONSUMERS = 10_000;
+
+    /** The queues for which a channel keeps the consumer behind basic.get. */
+    private static final int MAX_TAKERS = 1_000;
+
+    /**
+     * This many channels of a connection, and consumers of a channel, are admitted even when memory
+     * is short: clients need them to empty and delete queues.
+     */
+    static final int ALWAYS_ADMITTED = 8;
+
     private final ClientConnection connection;
     private final int number;
     private final Content content = new Content();
+    private final IncomingMemory incoming;
     private final Confirms confirms;
     private final ChannelFlow flow;
     private final Unsettled unsettled = new Unsettled();
@@ -55,6 +72,7 @@ public final class ClientChannel {
     ClientChannel(ClientConnection connection, int number) {
         this.connection = connection;
         this.number = number;
+        this.incoming = new IncomingMemory(connection.memory());
         this.confirms = new Confirms(number, () -> connection.confirmLater(this));
         this.flow = new ChannelFlow(connection.loop());
     }
@@ -78,9 +96,13 @@ public final class ClientChannel {
     /**
      * channel.open came.
      *
-     * @throws AmqpException NOT_ALLOWED: the user has as many channels as it may
+     * @throws AmqpException NOT_ALLOWED: the user has as many channels as it may; RESOURCE_ERROR:
+     *     the broker is short of memory
      */
     public void open() {
+        if (connection.channelCount() > ALWAYS_ADMITTED) {
+            connection.loop().usage().admit("a new channel", ReplyCode.RESOURCE_ERROR);
+        }
         seat = connection.loop().usage().openChannel(connection.userName());
         connection.loop().traffic().count(Event.CHANNEL_OPENED);
         state = State.OPEN;
@@ -94,6 +116,11 @@ public final class ClientChannel {
     /** The message that is on its way in. */
     public Content content() {
         return content;
+    }
+
+    /** The memory of that message. */
+    public IncomingMemory incoming() {
+        return incoming;
     }
 
     public Confirms confirms() {
@@ -176,6 +203,40 @@ public final class ClientChannel {
         return List.copyOf(consumers.values());
     }
 
+    /**
+     * Checks that the channel may have one more consumer.
+     *
+     * @throws AmqpException NOT_ALLOWED at the limit, as in RabbitMQ; PRECONDITION_FAILED if the
+     *     broker is short of memory
+     */
+    public void admitConsumer() {
+        int count = consumers.size() + cancelled.size();
+        if (count >= MAX_CONSUMERS) {
+            throw new AmqpException(
+                    ReplyCode.NOT_ALLOWED,
+                    ("reached maximum (%s) of consumers per channel on channel %s; cancel"
+                                    + " consumers or use another channel")
+                            .formatted(MAX_CONSUMERS, number));
+        } else if (count >= ALWAYS_ADMITTED) {
+            connection.loop().usage().admit("a new consumer", ReplyCode.PRECONDITION_FAILED);
+        }
+    }
+
+    /**
+     * Checks that basic.get may add an unacknowledged delivery.
+     *
+     * @throws AmqpException PRECONDITION_FAILED
+     */
+    public void admitGet() {
+        if (unsettled.count() >= MAX_UNSETTLED) {
+            throw new AmqpException(
+                    ReplyCode.PRECONDITION_FAILED,
+                    ("channel %s has reached the limit of %s unacknowledged deliveries; acknowledge"
+                                    + " messages before getting more")
+                            .formatted(number, MAX_UNSETTLED));
+        }
+    }
+
     public void add(ChannelConsumer consumer) {
         consumers.put(consumer.tag(), consumer);
     }
@@ -211,6 +272,9 @@ public final class ClientChannel {
     /** Keeps what basic.get takes messages with; one that settled otherwise is let go. */
     public void addTaker(ChannelConsumer taker) {
         ChannelConsumer before = takers.put(taker.queue(), taker);
+        if (takers.size() > MAX_TAKERS) {
+            before = takers.remove(takers.keySet().iterator().next());
+        }
         if (before != null) {
             cancelled.add(before);
             settled();
@@ -224,7 +288,7 @@ public final class ClientChannel {
      * wait behind a full one like the others.
      */
     public boolean hasRoom() {
-        return channelPrefetch == 0 || unsettled.pushed() < channelPrefetch;
+        return unsettled.pushed() < (channelPrefetch == 0 ? MAX_UNSETTLED : channelPrefetch);
     }
 
     /** A consumer has no room for a message that its queue offers. */
@@ -341,6 +405,7 @@ public final class ClientChannel {
     /** Lets go of everything: what was not settled goes back to its queues. */
     public void release() {
         content.release();
+        incoming.release();
         if (transaction != null) {
             transaction.release();
         }

@@ -34,6 +34,9 @@ public final class ClientConnection extends OpenConnection {
     /** Nothing more is read until what a method asked for is done. */
     public static final int WORKING = 1;
 
+    /** Nothing more is read until there is memory for a message. */
+    static final int RESERVING = 8;
+
     private static final int CLOSE_SECONDS = 10;
 
     /** Time to read why, for a client whose own answer cannot be read any more. */
@@ -44,6 +47,7 @@ public final class ClientConnection extends OpenConnection {
     private final Events events;
     private final String host;
     private final PublishGate gate = new PublishGate(this);
+    private final ConnectionMemory memory;
     private final IntObjectMap<ClientChannel> channels = new IntObjectHashMap<>();
     private State state = State.HEADER;
     private Set<String> capabilities = Set.of();
@@ -89,6 +93,7 @@ public final class ClientConnection extends OpenConnection {
                         : remote.getAddress().getHostAddress();
         this.connectedAtMillis = loop.clock().wallMillis();
         this.frames = new FrameWriter(outbox());
+        this.memory = new ConnectionMemory(this, loop.usage().memory(), loop.usage().overdraft());
         loop.add(this);
         loop.wheel().schedule(this, loop.wheel().now() + ConnectionLoop.TICKS_PER_SECOND);
     }
@@ -131,12 +136,17 @@ public final class ClientConnection extends OpenConnection {
 
     /** Whether frames are to be looked at now. */
     public boolean accepts() {
-        return state != State.CLOSED && !isPausedFor(WORKING);
+        return state != State.CLOSED && !isPausedFor(WORKING | RESERVING);
     }
 
     /** Whether it may publish. */
     public PublishGate gate() {
         return gate;
+    }
+
+    /** Its share of the broker's memory budget. */
+    public ConnectionMemory memory() {
+        return memory;
     }
 
     /** The peer's address. */
@@ -346,6 +356,10 @@ public final class ClientConnection extends OpenConnection {
         return channel;
     }
 
+    int channelCount() {
+        return channels.size();
+    }
+
     /** All channels. */
     public List<ClientChannel> channels() {
         return List.copyOf(channels.values());
@@ -402,7 +416,7 @@ public final class ClientConnection extends OpenConnection {
 
     /** Whether it publishes more than the broker takes now, or is not read from for that. */
     public boolean isHeldBack() {
-        return isPausedFor(PUBLISHING);
+        return isPausedFor(PUBLISHING | RESERVING);
     }
 
     // The end
@@ -426,7 +440,7 @@ public final class ClientConnection extends OpenConnection {
         frames.method(0, close);
         state = State.CLOSING;
         events.ended();
-        unpause(WORKING);
+        unpause(WORKING | RESERVING);
     }
 
     /** What the client sends from now on cannot be told from garbage: it has little time left. */
@@ -530,6 +544,10 @@ public final class ClientConnection extends OpenConnection {
             return;
         }
         gate.tick();
+        if (memory.tick()) {
+            close(ConnectionMemory.stallError(), null);
+            return;
+        }
         if (heartbeatSeconds == 0) {
             return;
         }

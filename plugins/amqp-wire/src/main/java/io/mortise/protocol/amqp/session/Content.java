@@ -18,11 +18,12 @@ import java.util.Objects;
 
 /**
  * A message that comes in several frames (AMQP 0-9-1, 4.2.6). A body of one frame stays where it
- * arrived; of a longer one as much is held as has come, never what is announced. On the
- * connection's loop.
+ * arrived. A longer one grows with what arrives, and gets its whole announced size only after the
+ * first megabyte. On the connection's loop.
  */
 public final class Content {
     private static final int BASIC = 60;
+    private static final int GROWING_BYTES = 1 << 20;
 
     private @Nullable BasicPublish method;
     private @Nullable ContentHeader header;
@@ -107,6 +108,8 @@ public final class Content {
         } else {
             if (body == null) {
                 body = allocator.buffer(length);
+            } else if (body.readableBytes() >= GROWING_BYTES && body.writableBytes() < missing) {
+                body.capacity(Math.toIntExact(body.writerIndex() + missing));
             }
             body.writeBytes(part);
         }

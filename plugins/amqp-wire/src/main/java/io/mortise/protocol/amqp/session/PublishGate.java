@@ -20,6 +20,7 @@ public final class PublishGate {
     private final ClientConnection connection;
     private boolean published;
     private boolean full;
+    private boolean reserving;
     private boolean lowOnDisk;
     private boolean told;
     private int secondsFull;
@@ -44,11 +45,15 @@ public final class PublishGate {
             connection.pause(ClientConnection.PUBLISHING);
         }
         if (published && connection.loop().isLowOnDisk()) {
-            lowOnDisk = true;
-            connection.pause(ClientConnection.PUBLISHING);
-            tell(LOW_ON_DISK);
+            waitForDisk();
         }
         published = false;
+    }
+
+    void waitForDisk() {
+        lowOnDisk = true;
+        connection.pause(ClientConnection.PUBLISHING);
+        tell(LOW_ON_DISK);
     }
 
     /** The broker's memory has room again. */
@@ -57,21 +62,35 @@ public final class PublishGate {
         open();
     }
 
+    /** No frame is read until there is memory for the message that has begun. */
+    void waitForMemory() {
+        secondsFull = full ? secondsFull : 0;
+        reserving = true;
+        connection.pause(ClientConnection.RESERVING);
+    }
+
+    void memoryGranted() {
+        reserving = false;
+        open();
+        connection.unpause(ClientConnection.RESERVING);
+    }
+
     /** The disk has room again. */
     void enoughDisk() {
         lowOnDisk = false;
+        connection.memory().enoughDisk();
         open();
     }
 
     /** A second went by. */
     void tick() {
-        if (full && ++secondsFull == PATIENCE_SECONDS) {
+        if ((full || reserving) && ++secondsFull == PATIENCE_SECONDS) {
             tell(LOW_ON_MEMORY);
         }
     }
 
     private void open() {
-        if (full || lowOnDisk) {
+        if (full || reserving || lowOnDisk) {
             return;
         }
         if (told && connection.isOpen()) {

@@ -8,6 +8,7 @@ import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.codec.method.BasicPublish;
 import io.mortise.protocol.amqp.session.Unsettled.Delivery;
 import io.mortise.protocol.amqp.session.Unsettled.Settlement;
+import io.mortise.spi.Registration;
 import io.netty.buffer.ByteBuf;
 
 import java.util.ArrayList;
@@ -23,13 +24,16 @@ public final class Transaction {
     /** Most bytes of messages that wait. */
     private static final long MOST_BYTES = 64 * 1024 * 1024;
 
+    static final int MAX_MESSAGES = 250_000;
+
     private final Unsettled unsettled;
     private final List<Held> messages = new ArrayList<>();
     private final List<Settled> settled = new ArrayList<>();
     private long bytes;
 
     /** A message that waits; its body is held. */
-    public record Held(BasicPublish method, BasicProperties properties, ByteBuf body) {}
+    public record Held(
+            BasicPublish method, BasicProperties properties, ByteBuf body, Registration memory) {}
 
     private record Settled(Delivery delivery, Settlement how) {}
 
@@ -41,15 +45,19 @@ public final class Transaction {
      * Keeps a message for later.
      *
      * @param body borrowed, and copied: what it came in is needed for others
+     * @param memory taken
      */
-    public void publish(BasicPublish method, BasicProperties properties, ByteBuf body) {
+    public void publish(
+            BasicPublish method, BasicProperties properties, ByteBuf body, Registration memory) {
         bytes += body.readableBytes();
-        if (bytes > MOST_BYTES) {
+        if (bytes > MOST_BYTES || messages.size() == MAX_MESSAGES) {
+            memory.close();
             throw new AmqpException(
                     ReplyCode.RESOURCE_ERROR,
-                    "a transaction holds at most " + MOST_BYTES + " bytes of messages");
+                    "a transaction holds at most %s bytes of messages, and %s messages; commit sooner"
+                            .formatted(MOST_BYTES, MAX_MESSAGES));
         }
-        messages.add(new Held(method, properties, body.copy()));
+        messages.add(new Held(method, properties, body.copy(), memory));
     }
 
     /** Keeps a settlement for later. */
@@ -105,6 +113,9 @@ public final class Transaction {
 
     /** Gives back what messages hold. */
     void release() {
-        takeMessages().forEach(it -> it.body().release());
+        for (Held message : takeMessages()) {
+            message.body().release();
+            message.memory().close();
+        }
     }
 }

@@ -6,7 +6,9 @@ import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.session.Limits.What;
 import io.mortise.protocol.amqp.session.Limits.Whose;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.MemoryBudget;
 
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -21,6 +23,8 @@ public final class Usage {
 
     private final AmqpSettings settings;
     private final Limits limits;
+    private final MemoryBudget memory;
+    private final Overdraft overdraft;
     private final boolean limited;
     private final ConcurrentMap<Key, Integer> counts = new ConcurrentHashMap<>();
 
@@ -35,11 +39,18 @@ public final class Usage {
     /**
      * @param limits of single virtual hosts and users, which go before the settings
      */
-    public Usage(AmqpSettings settings, Limits limits) {
-        this(settings, limits, true);
+    public Usage(AmqpSettings settings, Limits limits, MemoryBudget memory) {
+        this(settings, limits, memory, new Overdraft(), true);
     }
 
-    private Usage(AmqpSettings settings, Limits limits, boolean limited) {
+    private Usage(
+            AmqpSettings settings,
+            Limits limits,
+            MemoryBudget memory,
+            Overdraft overdraft,
+            boolean limited) {
+        this.memory = memory;
+        this.overdraft = overdraft;
         this.settings = settings;
         this.limits = limits;
         this.limited = limited;
@@ -47,7 +58,28 @@ public final class Usage {
 
     /** For what the broker does itself: nothing is counted, and nothing refused. */
     public Usage unlimited() {
-        return new Usage(settings, limits, false);
+        return new Usage(settings, limits, memory, overdraft, false);
+    }
+
+    MemoryBudget memory() {
+        return memory;
+    }
+
+    Overdraft overdraft() {
+        return overdraft;
+    }
+
+    /**
+     * Checks that the broker has memory for new state.
+     *
+     * @param what such as "a new channel"
+     * @throws AmqpException with that code
+     */
+    void admit(String what, ReplyCode code) {
+        Refusal refusal = limited ? memory.admit(what) : null;
+        if (refusal != null) {
+            throw new AmqpException(code, refusal.message());
+        }
     }
 
     /** Those that go before the settings. */

@@ -60,6 +60,7 @@ import io.mortise.protocol.amqp.session.ReceivedFrames;
 import io.mortise.protocol.amqp.session.TestConnection;
 import io.mortise.protocol.amqp.session.Usage;
 import io.mortise.protocol.amqp.traffic.Traffic;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.testing.MemoryBroker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -76,6 +77,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /** What a client sends and gets, frame by frame, from a broker in memory. */
 class ProtocolTest {
@@ -94,7 +96,8 @@ class ProtocolTest {
                 new ConnectionLoop(
                         made.eventLoop(),
                         Counters.in(broker.metrics()),
-                        new Usage(SETTINGS, new Limits(broker.definitions())),
+                        new Usage(
+                                SETTINGS, new Limits(broker.definitions()), MemoryBudget.UNLIMITED),
                         broker.clock(),
                         traffic);
         VirtualHosts hosts = new VirtualHosts(broker, traffic);
@@ -150,6 +153,40 @@ class ProtocolTest {
                 .containsExactly(new ExchangeDeclareOk());
         assertThat(send(1, new QueueBind(0, "q", "x", "a.#", false, none)))
                 .containsExactly(new QueueBindOk());
+    }
+
+    private void connectWhileStarting() {
+        broker.starting(true);
+        socket = connect();
+        socket.freezeTime();
+        send(Unpooled.copiedBuffer("AMQP", US_ASCII).writeBytes(new byte[] {0, 0, 9, 1}));
+        LongString login = LongString.of("\0ann\0secret");
+        send(0, new ConnectionStartOk(FieldTable.EMPTY, "PLAIN", login, "en_US"));
+        send(0, new ConnectionTuneOk(3, 131_072, 0));
+        assertThat(send(0, new ConnectionOpen("/", "", false))).isEmpty();
+    }
+
+    private List<Object> afterSeconds(int seconds) {
+        for (int i = 0; i < 10 * seconds; i++) {
+            socket.advanceTimeBy(100, TimeUnit.MILLISECONDS);
+            socket.runPendingTasks();
+        }
+        return frames.read(socket);
+    }
+
+    @Test
+    void aClientWaitsForABrokerThatIsStarting() {
+        connectWhileStarting();
+        assertThat(afterSeconds(30)).isEmpty();
+        broker.starting(false);
+        assertThat(afterSeconds(1)).containsExactly(new ConnectionOpenOk(""));
+        assertThat(send(1, new ChannelOpen(""))).hasSize(1);
+
+        connectWhileStarting();
+        assertThat(afterSeconds(61))
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        ConnectionClose.class, it -> assertThat(it.replyCode()).isEqualTo(320));
     }
 
     @Test

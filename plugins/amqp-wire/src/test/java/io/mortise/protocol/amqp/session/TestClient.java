@@ -4,6 +4,7 @@ package io.mortise.protocol.amqp.session;
 
 import io.mortise.protocol.amqp.traffic.Traffic;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.testing.FakeClock;
@@ -34,8 +35,16 @@ public final class TestClient {
      * @param capabilities that it says it has
      */
     public TestClient(String... capabilities) {
+        this(usage(MemoryBudget.UNLIMITED), capabilities);
+    }
+
+    /** Returns what the clients of one broker share. */
+    static Usage usage(MemoryBudget memory) {
         AmqpSettings settings = new AmqpSettings(1 << 20, 131_072, 3, 60, 10, 0, -1, -1, -1);
-        Usage usage = new Usage(settings, new Limits(new MemoryDefinitions()));
+        return new Usage(settings, new Limits(new MemoryDefinitions()), memory);
+    }
+
+    TestClient(Usage usage, String... capabilities) {
         socket.freezeTime();
         // What a test does not read is garbage, not a leak.
         socket.config().setAllocator(new UnpooledByteBufAllocator(false, true));

@@ -75,7 +75,7 @@ class TransactionTest {
     @Test
     void messagesAreKeptApartFromWhatTheyCameIn() {
         ByteBuf body = Unpooled.copiedBuffer("one", UTF_8);
-        transaction().publish(PUBLISH, BasicProperties.NONE, body);
+        transaction().publish(PUBLISH, BasicProperties.NONE, body, () -> {});
         body.setByte(0, 'x').release();
         assertThat(transaction().messages()).isEqualTo(1);
         List<Held> held = transaction().takeMessages();
@@ -93,15 +93,35 @@ class TransactionTest {
         ByteBuf most = Unpooled.wrappedBuffer(parts.length, parts);
         ByteBuf more = Unpooled.wrappedBuffer(part, part);
         for (int i = 0; i < 2; i++) {
-            transaction().publish(PUBLISH, BasicProperties.NONE, most.duplicate());
+            transaction().publish(PUBLISH, BasicProperties.NONE, most.duplicate(), () -> {});
             transaction().rollback();
             assertThat(transaction().messages()).isZero();
         }
-        transaction().publish(PUBLISH, BasicProperties.NONE, most);
-        assertThatThrownBy(() -> transaction().publish(PUBLISH, BasicProperties.NONE, more))
+        transaction().publish(PUBLISH, BasicProperties.NONE, most, () -> {});
+        assertThatThrownBy(
+                        () -> transaction().publish(PUBLISH, BasicProperties.NONE, more, () -> {}))
                 .isInstanceOf(AmqpException.class)
                 .hasMessageContaining("a transaction holds at most");
         channel.release();
         assertThat(transaction().messages()).isZero();
+    }
+
+    @Test
+    void emptyMessagesAreBoundedByTheirNumber() {
+        int[] released = {0};
+        Runnable publish =
+                () ->
+                        transaction()
+                                .publish(
+                                        PUBLISH,
+                                        BasicProperties.NONE,
+                                        Unpooled.EMPTY_BUFFER,
+                                        () -> released[0]++);
+        for (int i = 0; i < Transaction.MAX_MESSAGES; i++) {
+            publish.run();
+        }
+        assertThatThrownBy(publish::run).hasMessageContaining("250000 messages");
+        channel.release();
+        assertThat(released[0]).isEqualTo(Transaction.MAX_MESSAGES + 1);
     }
 }

@@ -10,6 +10,7 @@ import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.session.Limits.What;
 import io.mortise.protocol.amqp.session.Limits.Whose;
 import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.testing.MemoryDefinitions;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -22,7 +23,7 @@ class UsageTest {
 
     private final MemoryDefinitions definitions = new MemoryDefinitions();
     private final Limits limits = new Limits(definitions);
-    private final Usage usage = new Usage(SETTINGS, limits);
+    private final Usage usage = new Usage(SETTINGS, limits, MemoryBudget.UNLIMITED);
 
     private void limit(Whose whose, What what, String name, int value) {
         assertThat(limits.set(whose, what, name, value).toCompletableFuture().join()).isTrue();

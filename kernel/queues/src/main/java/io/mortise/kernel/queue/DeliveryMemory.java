@@ -1,0 +1,77 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.queue;
+
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.MemoryBudget;
+import io.mortise.spi.runtime.MemoryBudget.Reservation;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reserves memory for the copy of a large message before a queue hands it to a consumer. While the
+ * reservation waits, the queue hands out nothing, and the message stays in the log. Used on the
+ * lane.
+ */
+final class DeliveryMemory implements MemoryBudget.Holder {
+    /** The message may be gone, or its consumer, by the time that memory is granted. */
+    private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final QueueLane lane;
+    private final Runnable onGranted;
+    private @Nullable Reservation reservation;
+    private int reservedBytes;
+    private long serial;
+
+    DeliveryMemory(QueueLane lane, Runnable onGranted) {
+        this.lane = lane;
+        this.onGranted = onGranted;
+    }
+
+    boolean waits() {
+        return reservation != null && !reservation.isGranted();
+    }
+
+    /** Returns the memory for a message, or null if the message has to wait for it. */
+    @Nullable Registration take(int bytes) {
+        Reservation known = reservation;
+        if (known == null || (known.isGranted() && bytes > reservedBytes)) {
+            release();
+            known = lane.services().memory().reserve(bytes, lane::execute, this);
+            known.received(Long.MAX_VALUE);
+            reservedBytes = bytes;
+            serial++;
+        }
+        reservation = known.isGranted() ? null : known;
+        return known.isGranted() ? known : null;
+    }
+
+    @Override
+    public void granted() {
+        long granted = serial;
+        lane.later(
+                () -> {
+                    if (serial == granted) {
+                        release();
+                    }
+                },
+                UNUSED_NANOS);
+        onGranted.run();
+    }
+
+    @Override
+    public void stalled(Refusal refusal) {
+        // never called: the reservation expects no bytes
+    }
+
+    /** Gives up a reservation that was not taken. */
+    void release() {
+        if (reservation != null) {
+            reservation.close();
+            reservation = null;
+        }
+    }
+}

@@ -1,0 +1,275 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.amqp.session;
+
+import io.mortise.protocol.amqp.codec.AmqpException;
+import io.mortise.protocol.amqp.codec.ReplyCode;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.MemoryBudget;
+import io.mortise.spi.runtime.MemoryBudget.Reservation;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * One connection's share of the broker's memory budget. A message has memory from its content
+ * header until it is in the log, and a large delivery until it is written to the socket. A few
+ * small messages need no reservation. While a reservation waits, no frame is read. On the
+ * connection's loop.
+ */
+public final class ConnectionMemory implements Overdraft.Borrower {
+    /** The bytes of small messages that a connection may hold without a reservation. */
+    private static final int ALLOWANCE_BYTES = 512 * 1024;
+
+    /** While others wait, a connection that holds memory must transfer this much in a period. */
+    private static final int MIN_PROGRESS_BYTES = 1 << 20;
+
+    private static final int PERIOD_SECONDS = 30;
+
+    private final ClientConnection connection;
+    private final MemoryBudget budget;
+    private final Overdraft overdraft;
+    private @Nullable Claim waiting;
+    private long allowanceBytes;
+    private long overdrawnBytes;
+    private boolean borrowing;
+
+    /** The claims that only further frames of this client can end. */
+    private int openClaims;
+
+    private int unsentDeliveries;
+    private int secondsHolding;
+    private long transferredBefore;
+
+    ConnectionMemory(ClientConnection connection, MemoryBudget budget, Overdraft overdraft) {
+        this.connection = connection;
+        this.budget = budget;
+        this.overdraft = overdraft;
+    }
+
+    /** The reserved memory of one message. Closing it more than once is harmless. */
+    final class Claim implements Registration, MemoryBudget.Holder {
+        private final long bytes;
+        private @Nullable Registration memory;
+        private boolean open = true;
+        private boolean overdrawn;
+
+        private Claim(long bytes) {
+            this.bytes = bytes;
+            openClaims++;
+        }
+
+        /** The message is on its way into the log, and ends without further frames. */
+        void published() {
+            openClaims -= open ? 1 : 0;
+            open = false;
+        }
+
+        @Override
+        public void granted() {
+            endWait();
+        }
+
+        @Override
+        public void stalled(Refusal refusal) {
+            // never called: tick() watches the whole connection instead
+        }
+
+        @Override
+        public void close() {
+            published();
+            if (memory != null) {
+                memory.close();
+                memory = null;
+            }
+            overdrawnBytes -= overdrawn ? bytes : 0;
+            overdrawn = false;
+            if (equals(waiting)) {
+                endWait();
+            } else {
+                returnOverdraft();
+            }
+        }
+    }
+
+    /** Takes bytes of the allowance; returns false if they need a {@link #claim}. */
+    boolean takeAllowance(long bytes) {
+        boolean fits =
+                bytes <= MemoryBudget.SMALL_BYTES && allowanceBytes + bytes <= ALLOWANCE_BYTES;
+        allowanceBytes += fits ? bytes : 0;
+        return fits;
+    }
+
+    void returnAllowance(long bytes) {
+        allowanceBytes -= bytes;
+    }
+
+    /**
+     * Reserves memory, and stops reading until it is granted.
+     *
+     * @throws AmqpException CONTENT_TOO_LARGE if the connection has too many unfinished messages
+     */
+    Claim claim(long bytes) {
+        boolean holdsOthers = openClaims > 0;
+        var claim = new Claim(bytes);
+        if (!holdsOthers && connection.loop().isLowOnDisk()) {
+            // A blocked publisher must not hold the memory that consumers need to free the disk.
+            waiting = claim;
+            connection.gate().waitForDisk();
+            connection.gate().waitForMemory();
+        } else {
+            reserve(claim, holdsOthers);
+        }
+        return claim;
+    }
+
+    /** Makes the reservation that had to wait for room on the disk. */
+    void enoughDisk() {
+        Claim claim = waiting;
+        if (claim != null && claim.memory == null && reserve(claim, false)) {
+            endWait();
+        }
+    }
+
+    /** Returns true if the claim has its memory at once. */
+    private boolean reserve(Claim claim, boolean holdsOthers) {
+        long bytes = claim.bytes;
+        Reservation reservation = budget.reserve(bytes, connection.loop().executor(), claim);
+        reservation.received(Long.MAX_VALUE);
+        claim.memory = reservation;
+        if (reservation.isGranted()) {
+            return true;
+        }
+        if (holdsOthers && overdrawnBytes > 0 && overdrawnBytes + bytes > overdraft.limitBytes()) {
+            claim.close();
+            throw tooMuch(bytes);
+        }
+        borrowing |= holdsOthers;
+        if (holdsOthers && overdraft.acquire(this)) {
+            overdraw(claim);
+            return true;
+        }
+        waiting = claim;
+        connection.gate().waitForMemory();
+        return false;
+    }
+
+    private AmqpException tooMuch(long bytes) {
+        return new AmqpException(
+                ReplyCode.CONTENT_TOO_LARGE,
+                ("no memory for a message of %s bytes: this connection's unfinished messages and"
+                                + " transactions exceed the broker's pool by %s bytes, and the"
+                                + " limit is %s; send fewer large messages at once")
+                        .formatted(bytes, overdrawnBytes, overdraft.limitBytes()));
+    }
+
+    private void overdraw(Claim claim) {
+        if (claim.memory != null) {
+            claim.memory.close();
+        }
+        claim.memory = budget.charge(claim.bytes);
+        claim.overdrawn = true;
+        overdrawnBytes += claim.bytes;
+    }
+
+    @Override
+    public void overdraftGranted() {
+        try {
+            connection.loop().executor().execute(this::useOverdraft);
+        } catch (RejectedExecutionException loopHasEnded) {
+            overdraft.release(this);
+        }
+    }
+
+    private void useOverdraft() {
+        Claim claim = waiting;
+        if (claim != null && borrowing && overdraft.acquire(this)) {
+            overdraw(claim);
+            endWait();
+        }
+    }
+
+    /** Reading resumes in a task of its own, because a channel may be closing just now. */
+    private void endWait() {
+        waiting = null;
+        returnOverdraft();
+        if (connection.isOpen()) {
+            connection.loop().executor().execute(this::resume);
+        }
+    }
+
+    private void resume() {
+        if (waiting == null) {
+            connection.gate().memoryGranted();
+        }
+    }
+
+    private void returnOverdraft() {
+        if (borrowing && overdrawnBytes == 0 && waiting == null) {
+            borrowing = false;
+            overdraft.release(this);
+        }
+    }
+
+    /**
+     * Counts a delivery that was just written until the socket has taken it. Queues hand out no
+     * large message while the pool is exhausted, which bounds these bytes.
+     */
+    public void delivered(int bytes) {
+        if (bytes > MemoryBudget.SMALL_BYTES) {
+            Registration memory = budget.charge(bytes);
+            unsentDeliveries++;
+            connection
+                    .outbox()
+                    .whenSent(
+                            () -> {
+                                unsentDeliveries--;
+                                memory.close();
+                            });
+        }
+    }
+
+    /** Returns true if the pool has no room for a delivery of this size now. */
+    public boolean isShortOf(int bytes) {
+        return bytes > MemoryBudget.SMALL_BYTES && !isAvailable(bytes);
+    }
+
+    private boolean isAvailable(long bytes) {
+        Registration probe = budget.tryReserve(bytes);
+        if (probe != null) {
+            probe.close();
+        }
+        return probe != null;
+    }
+
+    /** Called each second. Returns true if the client keeps others waiting without progress. */
+    boolean tick() {
+        int granted = waiting == null ? openClaims : openClaims - 1;
+        boolean excused = connection.isHeldBack() && !connection.loop().isLowOnDisk();
+        if (unsentDeliveries == 0 && (granted == 0 || excused)) {
+            secondsHolding = 0;
+            return false;
+        }
+        long transferred =
+                connection.receivedBytes()
+                        + connection.outbox().sentBytes()
+                        - connection.connection().channel().bytesBeforeWritable();
+        if (secondsHolding == 0 || transferred - transferredBefore >= MIN_PROGRESS_BYTES) {
+            secondsHolding = 0;
+            transferredBefore = transferred;
+        }
+        return ++secondsHolding > PERIOD_SECONDS && !isAvailable(0);
+    }
+
+    /** The reason for which a connection is closed after {@link #tick} returned true. */
+    static AmqpException stallError() {
+        return new AmqpException(
+                ReplyCode.RESOURCE_ERROR,
+                ("this connection holds memory that other clients wait for, and has transferred"
+                                + " less than %s bytes in %s s; finish large messages and"
+                                + " transactions sooner, and read deliveries")
+                        .formatted(MIN_PROGRESS_BYTES, PERIOD_SECONDS));
+    }
+}

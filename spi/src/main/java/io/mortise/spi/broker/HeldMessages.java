@@ -41,8 +41,8 @@ public interface HeldMessages {
      * @return once they outlive kill -9, the id of the first; the others' follow it. An id is not
      *     negative and never given again; -1 if they were held before. Refused as {@code TOO_LARGE}
      *     past the topic's {@code max.message.bytes}, as {@code INVALID_REQUEST} past {@link
-     *     #MOST_DELAY_MILLIS}, as {@code QUOTA_EXCEEDED} while its topic or tenant holds too many, and as {@code
-     *     BUSY} while too much waits to be written
+     *     #MOST_DELAY_MILLIS}, as {@code QUOTA_EXCEEDED} while its topic or tenant holds too many,
+     *     and as {@code BUSY} while too much waits to be written
      */
     CompletionStage<Long> hold(
             String owner,

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.List;
 
 /** Reads batches into memory without ever blocking the loop that asks. */
@@ -34,9 +35,17 @@ final class LogReader {
     /** Before what failed is tried again. */
     private static final long PAUSE_NANOS = 100_000_000L;
 
+    /** Many readers of a loop that each load a large message would exhaust direct memory. */
+    private static final int LARGE_BYTES = 2 << 20;
+
     private final LoopTurn turn;
     private final Scheduler scheduler;
     private final boolean forClients;
+
+    /** Large reads, of which only the first is being loaded. Guarded by itself. */
+    private final ArrayDeque<Load> largeLoads = new ArrayDeque<>(0);
+
+    private record Load(FetchedBatches batches, ReadCallback callback) {}
 
     /**
      * @param forClients whether a {@link #poll} shows that a client needs the topic's retention
@@ -81,6 +90,8 @@ final class LogReader {
                 (batches, refusal) -> {
                     if (batches == null || inMemory(batches)) {
                         callback.completed(batches, refusal);
+                    } else if (batches.sizeInBytes() > LARGE_BYTES) {
+                        addLarge(new Load(batches, callback));
                     } else {
                         scheduler.execute(() -> load(batches, callback));
                     }
@@ -101,7 +112,49 @@ final class LogReader {
         return true;
     }
 
-    private void load(FetchedBatches batches, ReadCallback callback) {
+    private void addLarge(Load load) {
+        boolean first;
+        synchronized (largeLoads) {
+            first = largeLoads.isEmpty();
+            largeLoads.add(load);
+        }
+        if (first) {
+            scheduler.execute(() -> loadLarge(load));
+        }
+    }
+
+    private void loadLarge(Load load) {
+        ReadCallback thenNext =
+                (batches, refusal) -> {
+                    try {
+                        load.callback.completed(batches, refusal);
+                    } finally {
+                        nextLarge();
+                    }
+                };
+        boolean told = false;
+        try {
+            told = load(load.batches, thenNext);
+        } finally {
+            if (!told) {
+                nextLarge();
+            }
+        }
+    }
+
+    private void nextLarge() {
+        Load next;
+        synchronized (largeLoads) {
+            largeLoads.remove();
+            next = largeLoads.peek();
+        }
+        if (next != null) {
+            scheduler.execute(() -> loadLarge(next));
+        }
+    }
+
+    /** Returns false if the loop has ended, so that {@code callback} will not be called. */
+    private boolean load(FetchedBatches batches, ReadCallback callback) {
         ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(batches.sizeInBytes());
         try (batches) {
             for (FetchedBatches.Part part : batches.parts()) {
@@ -110,14 +163,15 @@ final class LogReader {
         } catch (IOException e) {
             bytes.release();
             Refusal refusal = new Refusal(Reason.STORAGE_FAILED, "reading a log: " + e);
-            turn.execute(() -> callback.completed(null, refusal));
-            return;
+            return turn.execute(() -> callback.completed(null, refusal));
         }
         FetchedBatches loaded =
                 new LoadedBatches(batches.baseOffset(), batches.nextOffset(), bytes);
-        if (!turn.execute(() -> callback.completed(loaded, null))) {
+        boolean told = turn.execute(() -> callback.completed(loaded, null));
+        if (!told) {
             loaded.close();
         }
+        return told;
     }
 
     private static void load(FetchedBatches.Part part, ByteBuf out) throws IOException {

@@ -159,7 +159,7 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
             for (int i = 0; i < topic.partitionCount(); i++) {
                 if (topic.partition(i) instanceof ReclaimablePartition partition) {
                     PartitionKey key = PartitionKey.of(partition);
-                    Tracked known = before.get(key) instanceof Tracked it ? it : new Tracked();
+                    Tracked known = before.getOrDefault(key, new Tracked());
                     tracked.put(key, known);
                     long stableEnd = partition.lastStableOffset();
                     long end = Math.min(known.stableEnd, stableEnd);

@@ -81,7 +81,8 @@ final class OtherReaders implements Topics.TopicListener {
     /** Tries again to store the modes that could not be stored. */
     void storeNoticed() {
         for (TopicId id : noticed.keySet()) {
-            if (topics.find(id) instanceof Topic topic) {
+            Topic topic = topics.find(id);
+            if (topic != null) {
                 store(topic);
             }
         }

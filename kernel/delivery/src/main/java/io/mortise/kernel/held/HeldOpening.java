@@ -44,10 +44,11 @@ final class HeldOpening {
     record Opened(Partition partition, int epoch, HeldState state) {}
 
     private HeldOpening(Topics topics) {
-        state =
-                new HeldState(
-                        new HeldIndex(
-                                id -> topics.find(id) instanceof Topic it ? it.tenant() : null));
+        state = new HeldState(new HeldIndex(id -> tenantOf(topics.find(id))));
+    }
+
+    private static @Nullable TenantId tenantOf(@Nullable Topic topic) {
+        return topic == null ? null : topic.tenant();
     }
 
     /** Fails with a {@link RefusedException}; as UNSUPPORTED if another try is of no use. */

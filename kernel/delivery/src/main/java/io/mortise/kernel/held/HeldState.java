@@ -46,15 +46,18 @@ final class HeldState {
     void replay(String key, @Nullable ByteBuf value, long offset) {
         switch (key.charAt(0)) {
             case HeldRecords.MESSAGE -> {
+                long id = HeldRecords.id(key);
+                Entry deleted = value == null ? index.find(id) : null;
                 if (value != null) {
                     int bytes = value.readableBytes();
-                    index.add(HeldRecords.id(key), HeldRecords.envelope(value), bytes);
-                } else if (index.find(HeldRecords.id(key)) instanceof Entry entry) {
-                    index.remove(entry);
+                    index.add(id, HeldRecords.envelope(value), bytes);
+                } else if (deleted != null) {
+                    index.remove(deleted);
                 }
             }
             case HeldRecords.DECISION -> {
-                if (value != null && index.find(HeldRecords.id(key)) instanceof Entry entry) {
+                Entry entry = index.find(HeldRecords.id(key));
+                if (entry != null && value != null) {
                     index.decide(entry, HeldRecords.decision(value));
                 }
             }

@@ -101,7 +101,8 @@ final class LaneRetention implements RetentionHold.Holder {
                 continue;
             }
             for (Backlog backlog : queue.backlogs().busy()) {
-                if (needs.get(backlog.key()) instanceof PartitionNeeds need) {
+                PartitionNeeds need = needs.get(backlog.key());
+                if (need != null) {
                     survey(backlog, need);
                 }
             }
@@ -117,7 +118,8 @@ final class LaneRetention implements RetentionHold.Holder {
     /** Covers the queues that rest, and those that wait for a partition to open. */
     private void surveyFeeds(Map<PartitionKey, PartitionNeeds> needs) {
         for (Feed feed : lane.delivery().feeds().all()) {
-            if (needs.get(feed.key()) instanceof PartitionNeeds need) {
+            PartitionNeeds need = needs.get(feed.key());
+            if (need != null) {
                 need.unseenFrom(feed.neededFrom());
             }
         }
@@ -126,7 +128,8 @@ final class LaneRetention implements RetentionHold.Holder {
                 .absent(
                         new AddressFilter("#"),
                         (_, key) -> {
-                            if (needs.get(key) instanceof PartitionNeeds need) {
+                            PartitionNeeds need = needs.get(key);
+                            if (need != null) {
                                 need.unseenFrom(0);
                             }
                         });

@@ -19,20 +19,6 @@ final class LandingPage {
     private static final Pattern HOST =
             Pattern.compile("([A-Za-z0-9._-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}])(:\\d{1,5})?");
 
-    private static final String PAGE =
-            """
-            <!doctype html>
-            <html lang="en">
-            <meta charset="utf-8">
-            <meta name="viewport" content="width=device-width, initial-scale=1">
-            <title>Mortise</title>
-            <h1>Mortise</h1>
-            <p>This port serves RabbitMQ's management API below <code>/api/</code>.</p>
-            <p>%s</p>
-            <p><code>mortise console</code> prints the console's address with a sign-in link.</p>
-            </html>
-            """;
-
     private LandingPage() {}
 
     /**
@@ -49,11 +35,27 @@ final class LandingPage {
                         .min(Comparator.comparing(it -> !it.listener().equals(ADMIN)))
                         .map(it -> link(host, it))
                         .orElse("The console is not running; start the plugin admin-http.");
-        return Answer.text(200, "text/html; charset=utf-8", PAGE.formatted(text));
+        return Answer.text(200, "text/html; charset=utf-8", page(text));
     }
 
     private static String link(String host, Endpoint console) {
         return "Queues, exchanges and clients are in <a href=\"//%s:%s/\">the console</a>."
                 .formatted(host, console.port());
+    }
+
+    private static String page(String text) {
+        return """
+        <!doctype html>
+        <html lang="en">
+        <meta charset="utf-8">
+        <meta name="viewport" content="width=device-width, initial-scale=1">
+        <title>Mortise</title>
+        <h1>Mortise</h1>
+        <p>This port serves RabbitMQ's management API below <code>/api/</code>.</p>
+        <p>%s</p>
+        <p><code>mortise console</code> prints the console's address with a sign-in link.</p>
+        </html>
+        """
+                .formatted(text);
     }
 }

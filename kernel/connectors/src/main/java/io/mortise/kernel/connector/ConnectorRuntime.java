@@ -16,6 +16,7 @@ import io.mortise.kernel.metadata.MetadataRecord.ConnectorRemoved;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.ConnectorProvider;
 import io.mortise.spi.connector.FormatProvider;
@@ -165,6 +166,11 @@ public final class ConnectorRuntime implements AutoCloseable {
                                 Formats.namedBy(definition.settings()).anyMatch(formats::contains))
                 .map(ConnectorDefinition::name)
                 .toList();
+    }
+
+    /** Returns true if a connector is defined to read a topic, whether it runs or not. */
+    public boolean reads(Topic topic) {
+        return all().stream().anyMatch(definition -> SinkTopics.isSelected(definition, topic));
     }
 
     /** Names of the connectors that a plugin runs: why it should not be uninstalled. */

@@ -11,6 +11,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.netty.buffer.ByteBuf;
 
@@ -36,13 +37,19 @@ final class HeldOpening {
                     "segment.bytes", "16777216",
                     "max.message.bytes", "104857600");
 
-    private final HeldState state = new HeldState();
+    private final HeldState state;
     private @Nullable Refusal unreadable;
 
     /** What the log said under a leader epoch. */
     record Opened(Partition partition, int epoch, HeldState state) {}
 
-    private HeldOpening() {}
+    private HeldOpening(Topics topics) {
+        state = new HeldState(new HeldIndex(id -> tenantOf(topics.find(id))));
+    }
+
+    private static @Nullable TenantId tenantOf(@Nullable Topic topic) {
+        return topic == null ? null : topic.tenant();
+    }
 
     /** Fails with a {@link RefusedException}; as UNSUPPORTED if another try is of no use. */
     static CompletionStage<Opened> open(DeliveryServices services) {
@@ -53,7 +60,12 @@ final class HeldOpening {
                         : services.topics()
                                 .create(new TopicSpec(TenantId.DEFAULT, TOPIC, 1, CONFIGS, true));
         return there.thenCompose(
-                topic -> topic.opened().thenCompose(_ -> new HeldOpening().read(services, topic)));
+                topic ->
+                        topic.opened()
+                                .thenCompose(
+                                        _ ->
+                                                new HeldOpening(services.topics())
+                                                        .read(services, topic)));
     }
 
     private CompletionStage<Opened> read(DeliveryServices services, Topic topic) {

@@ -2,10 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.held;
 
-import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.held.HeldRecords.Append;
 import io.mortise.kernel.held.HeldRecords.Source;
-import io.mortise.kernel.held.HeldRecords.Stored;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -13,12 +11,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Function;
 
 /** What the log of held messages adds up to, without their bytes. Used by one thread at a time. */
 final class HeldState {
-    /** In the order of their ids. */
-    final LinkedHashMap<Long, Entry> entries = new LinkedHashMap<>();
+    final HeldIndex index;
 
     /** By key, the one that was used last at the end. */
     final LinkedHashMap<String, Source> sources = new LinkedHashMap<>();
@@ -26,21 +22,8 @@ final class HeldState {
     /** By key: those that a crash left under way. */
     final Map<String, Append> appends = new HashMap<>();
 
-    /** So that entries share them. */
-    private final Map<String, String> owners = new HashMap<>();
-
-    private final Map<PartitionKey, PartitionKey> partitions = new HashMap<>();
-
-    Entry add(long id, Stored stored, int bytes) {
-        var entry =
-                new Entry(
-                        id,
-                        owners.computeIfAbsent(stored.owner(), Function.identity()),
-                        partitions.computeIfAbsent(stored.partition(), Function.identity()),
-                        bytes,
-                        stored.message());
-        entries.put(id, entry);
-        return entry;
+    HeldState(HeldIndex index) {
+        this.index = index;
     }
 
     /**
@@ -49,7 +32,7 @@ final class HeldState {
      * @param end of the log
      */
     long firstNeeded(long end) {
-        long first = entries.isEmpty() ? end : entries.firstEntry().getKey();
+        long first = index.firstId(end);
         return sources.isEmpty()
                 ? first
                 : Math.min(first, sources.firstEntry().getValue().offset());
@@ -63,18 +46,19 @@ final class HeldState {
     void replay(String key, @Nullable ByteBuf value, long offset) {
         switch (key.charAt(0)) {
             case HeldRecords.MESSAGE -> {
-                if (value == null) {
-                    entries.remove(HeldRecords.id(key));
-                } else {
+                long id = HeldRecords.id(key);
+                Entry deleted = value == null ? index.find(id) : null;
+                if (value != null) {
                     int bytes = value.readableBytes();
-                    add(HeldRecords.id(key), HeldRecords.stored(value), bytes);
+                    index.add(id, HeldRecords.envelope(value), bytes);
+                } else if (deleted != null) {
+                    index.remove(deleted);
                 }
             }
             case HeldRecords.DECISION -> {
-                Entry entry = entries.get(HeldRecords.id(key));
+                Entry entry = index.find(HeldRecords.id(key));
                 if (entry != null && value != null) {
-                    entry.dueMillis = HeldRecords.decision(value);
-                    entry.decided = true;
+                    index.decide(entry, HeldRecords.decision(value));
                 }
             }
             case HeldRecords.APPEND ->

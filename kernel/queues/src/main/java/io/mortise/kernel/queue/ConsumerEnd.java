@@ -25,9 +25,6 @@ import java.util.concurrent.RejectedExecutionException;
 
 /** A consumer's end on its own loop: shows it its messages, and tells the lane what it wants. */
 final class ConsumerEnd implements QueueConsumer, QueueDelivery {
-    /** An idle consumer keeps no message alive that came in a larger batch. */
-    private static final int KEPT_BYTES = 16 * 1024;
-
     private final ConsumerSpec spec;
     private final QueueListener listener;
     private final ConsumerCommands commands = new ConsumerCommands();
@@ -135,9 +132,6 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
             }
         }
         shown.clear();
-        if (deliveryBatch.bytes() > KEPT_BYTES) {
-            view = null; // its header cursors still refer to the last message
-        }
         record = null;
         fields = null;
         if (!closed) {

@@ -29,18 +29,13 @@ public final class SubscribedTopics {
         }
         List<Topic> found = new ArrayList<>();
         List<Topic> left = new ArrayList<>(topics);
-        log.eachKey(
-                key -> {
-                    if (!left.isEmpty()) {
-                        log.with(key, it -> it != null && move(key, it, left, found));
-                    }
-                });
-        return log.readable() ? found : null;
+        boolean complete = log.eachState((key, session) -> move(key, session, left, found));
+return complete ? found : null;
     }
 
-    private static boolean move(
+    private static void move(
             String key, StoredSession session, List<Topic> left, List<Topic> found) {
-        return left.removeIf(topic -> subscribes(key, session, topic) && found.add(topic));
+        left.removeIf(topic -> subscribes(key, session, topic) && found.add(topic));
     }
 
     private static boolean subscribes(String key, StoredSession session, Topic topic) {

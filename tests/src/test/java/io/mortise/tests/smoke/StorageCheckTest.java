@@ -5,6 +5,9 @@ package io.mortise.tests.smoke;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Partition;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -20,9 +23,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** {@code storage check} on sound and on damaged files. */
@@ -47,13 +53,44 @@ class StorageCheckTest {
             assertThat(out.toString()).contains("Storage engine tape is not running");
         }
         damage(RECORDS / 2);
-        try (var _ = start()) {
+        try (var broker = start()) {
             assertThat(mortise("storage", "check", "segment")).as(out.toString()).isEqualTo(1);
             assertThat(out.toString())
                     .contains("topic 'orders' partition 0, file extents/")
                     .containsPattern("offsets [0-9]+ to [0-9]+: ")
                     .contains("1 damaged");
+            assertRefusedInPlainWords(broker);
         }
+    }
+
+    /** What a reader is told names the topic and a remedy, and no id or file. */
+    private static void assertRefusedInPlainWords(EmbeddedBroker broker) {
+        Partition partition =
+                broker.broker().topics().find(TenantId.DEFAULT, "orders").partition(0);
+        List<String> refusals = new ArrayList<>();
+        for (long offset = 0; offset <= RECORDS + 1; offset++) {
+            var read = new CompletableFuture<Optional<Refusal>>();
+            partition.read(
+                    offset,
+                    1,
+                    Partition.Visibility.COMMITTED,
+                    Runnable::run,
+                    (batches, refusal) -> {
+                        if (batches != null) {
+                            batches.close();
+                        }
+                        read.complete(Optional.ofNullable(refusal));
+                    });
+            read.join().ifPresent(it -> refusals.add(it.message()));
+        }
+        assertThat(refusals)
+                .allMatch(it -> it.startsWith("topic 'orders' partition 0"))
+                .noneMatch(
+                        it ->
+                                it.contains(partition.topic().id().toString())
+                                        || it.contains("extents/"))
+                .anyMatch(it -> it.contains("Restore it from a backup"))
+                .anyMatch(it -> it.contains("Read from an offset in that range"));
     }
 
     private EmbeddedBroker start() throws Exception {

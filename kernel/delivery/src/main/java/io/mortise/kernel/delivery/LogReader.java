@@ -14,6 +14,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,6 +23,8 @@ import java.util.List;
 
 /** Reads batches into memory without ever blocking the loop that asks. */
 final class LogReader {
+    private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
+
     /** What a reader takes at once. */
     static final int STEP_BYTES = 64 * 1024;
 
@@ -72,7 +76,7 @@ final class LogReader {
                     if (batches == null || inMemory(batches)) {
                         callback.completed(batches, refusal);
                     } else {
-                        scheduler.execute(() -> load(batches, callback));
+                        scheduler.execute(() -> load(partition, batches, callback));
                     }
                 });
     }
@@ -91,7 +95,7 @@ final class LogReader {
         return true;
     }
 
-    private void load(FetchedBatches batches, ReadCallback callback) {
+    private void load(Partition partition, FetchedBatches batches, ReadCallback callback) {
         ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(batches.sizeInBytes());
         try (batches) {
             for (FetchedBatches.Part part : batches.parts()) {
@@ -99,7 +103,14 @@ final class LogReader {
             }
         } catch (IOException e) {
             bytes.release();
-            Refusal refusal = new Refusal(Reason.STORAGE_FAILED, "reading a log: " + e);
+            String name = "topic '" + partition.topic().name() + "' partition " + partition.index();
+            LOG.warn("{} cannot be read", name, e);
+            Refusal refusal =
+                    new Refusal(
+                            Reason.STORAGE_FAILED,
+                            name
+                                    + " cannot be read: its storage failed. Try again; the broker's"
+                                    + " log has the cause");
             turn.execute(() -> callback.completed(null, refusal));
             return;
         }

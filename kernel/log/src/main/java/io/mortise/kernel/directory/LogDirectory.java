@@ -32,6 +32,7 @@ public final class LogDirectory {
 
     private final int number;
     private final String name;
+    private final String path;
     private final @Nullable Source source;
     private volatile @Nullable String id;
     private volatile @Nullable FileLayer files;
@@ -42,7 +43,8 @@ public final class LogDirectory {
     final AtomicBoolean looking = new AtomicBoolean();
     int failures;
 
-    private LogDirectory(int number, String name, @Nullable Source source) {
+    private LogDirectory(int number, String name, String path, @Nullable Source source) {
+        this.path = path;
         this.number = number;
         this.name = name;
         this.source = source;
@@ -54,7 +56,12 @@ public final class LogDirectory {
      * @param files null where nobody looks whether it works
      */
     public static LogDirectory primary(String name, @Nullable FileLayer files) {
-        var primary = new LogDirectory(0, name, null);
+        return primary(name, name, files);
+    }
+
+    /** The data directory, whose path differs from its name. */
+    public static LogDirectory primary(String name, String path, @Nullable FileLayer files) {
+        var primary = new LogDirectory(0, name, path, null);
         primary.id = PRIMARY;
         primary.files = files;
         return primary;
@@ -67,7 +74,7 @@ public final class LogDirectory {
      * @param name its path, as operators know it
      */
     public static LogDirectory other(int number, String name, Source source) {
-        return new LogDirectory(number, name, source);
+        return new LogDirectory(number, name, name, source);
     }
 
     /** 0 for the data directory. */
@@ -78,6 +85,11 @@ public final class LogDirectory {
     /** For messages and labels. */
     public String name() {
         return name;
+    }
+
+    /** Where it is on the machine. */
+    public String path() {
+        return path;
     }
 
     /** Whether it is the data directory. */

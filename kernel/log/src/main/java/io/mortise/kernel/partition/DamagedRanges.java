@@ -40,7 +40,7 @@ final class DamagedRanges {
      *
      * @return where to go on, or -1 if nothing of the log can be read from there on
      */
-    long found(LogId id, long offset, CorruptLogException corrupt) {
+    long found(LogId id, String label, long offset, CorruptLogException corrupt) {
         long from = corrupt.offset() < 0 ? offset : Math.min(offset, corrupt.offset());
         long to = corrupt.nextOffset() > offset ? corrupt.nextOffset() : -1;
         var range = new DamagedRange(id, from, to, corrupt.file());
@@ -50,7 +50,7 @@ final class DamagedRanges {
                     "{}: {}; what lies on both sides is served. Restore the range from a backup or"
                             + " another copy, or move the log's start past it, and check the disk:"
                             + " {}",
-                    id,
+                    label,
                     range,
                     corrupt.getMessage());
         }

@@ -20,6 +20,9 @@ import java.util.concurrent.TimeUnit;
  * broker can still store its own state.
  */
 final class DiskGuard {
+    /** What to do about a full disk. */
+    static final String REMEDY = "Free space, shorten retention or delete topics";
+
     private static final Logger LOG = LoggerFactory.getLogger(DiskGuard.class);
     private static final long MAX_BYTES_BETWEEN_CHECKS = 16 << 20;
     private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -52,12 +55,6 @@ final class DiskGuard {
 
     boolean isFull() {
         return full;
-    }
-
-    /** Says that the disk is full, and what to do. */
-    String fullMessage() {
-        return "the disk of %s is full. Free space, shorten retention or delete topics (storage-%s keeps reserveBytes free)"
-                .formatted(directory, engineName);
     }
 
     /** Describes the last write if it failed in the last few seconds; otherwise returns null. */
@@ -112,7 +109,12 @@ final class DiskGuard {
         }
         full = fullNow;
         if (fullNow) {
-            LOG.error("Publishers are refused: {}", fullMessage());
+            LOG.error(
+                    "The disk of {} is full, so topics of storage-{} refuse publishers (its setting"
+                            + " reserveBytes). {}",
+                    directory,
+                    engineName,
+                    REMEDY);
             scheduler.schedule(this::recheck, RECHECK_NANOS);
         } else {
             LOG.info("The disk of {} has room again, and publishers are accepted", directory);

@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition;
 
 import io.mortise.spi.Durability;
-import io.mortise.spi.LogId;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,7 +26,6 @@ final class EngineChange {
     private final LogControl control;
     private final Generations generations;
     private final LogLeadership leadership;
-    private final LogId id;
 
     /** Guarded by the control's lock. */
     private @Nullable CompletableFuture<Void> underWay;
@@ -38,7 +36,6 @@ final class EngineChange {
         this.control = control;
         this.generations = control.generations();
         this.leadership = log.leadership();
-        this.id = log.logId();
     }
 
     /**
@@ -138,7 +135,7 @@ final class EngineChange {
 
     /** The engine before goes on, if that is safe, until the next try. */
     private void stay(GenerationChain open, Exception cause) {
-        LOG.error("{}: does not go to another storage engine yet", id, cause);
+        LOG.error("{}: does not go to another storage engine yet", log, cause);
         if (generations.known()) {
             goOnWith(open);
             context.scheduler().schedule(control::followLater, control.longestDelayNanos());

@@ -81,7 +81,7 @@ public final class EngineWriter implements Runnable {
         this.clock = context.clock();
         this.rest = new BatchingDelay(clock, REST_NANOS, MOST_RESTS);
         this.memory = context.memory();
-        this.disk = new DiskGuard(engineName, engine, directory.toString(), context);
+        this.disk = new DiskGuard(engineName, engine, directory.path(), context);
         this.unwrittenBound = context.options().unwrittenBytes();
         this.partitionMetrics = context.metrics();
         rounds =

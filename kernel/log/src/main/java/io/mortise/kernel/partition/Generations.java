@@ -167,9 +167,9 @@ final class Generations {
     private void reportLost(Generation one, boolean expected) {
         String message = "{}: storage engine {} has nothing left of generation {}, from offset {}";
         if (expected) {
-            LOG.info(message, id, one.engine(), one.number(), one.startOffset());
+            LOG.info(message, log, one.engine(), one.number(), one.startOffset());
         } else {
-            LOG.error(message, id, one.engine(), one.number(), one.startOffset());
+            LOG.error(message, log, one.engine(), one.number(), one.startOffset());
         }
     }
 
@@ -190,7 +190,11 @@ final class Generations {
     private Link openLog(HostedEngine hosted, Generation one, PartitionSettings settings, int epoch)
             throws IOException {
         LogConfig config = settings.logConfig(level(hosted, settings), one.startOffset());
-        return new Link(one, hosted, hosted.engine().openLog(name(hosted, one), epoch, config));
+        try {
+            return new Link(one, hosted, hosted.engine().openLog(name(hosted, one), epoch, config));
+        } catch (IOException e) {
+            throw new EngineOpenException(hosted.name(), e);
+        }
     }
 
     /**
@@ -244,7 +248,7 @@ final class Generations {
         }
         chain.add(link);
         context.metrics().generations.add(1);
-        LOG.info("{}: storage engine {} goes on at offset {}", id, next.engine(), start);
+        LOG.info("{}: storage engine {} goes on at offset {}", log, next.engine(), start);
     }
 
     /**
@@ -289,7 +293,7 @@ final class Generations {
             hosted.engine().deleteLog(name(hosted, one));
             return true;
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: generation {} is deleted later", id, one.number(), e);
+            LOG.warn("{}: generation {} is deleted later", log, one.number(), e);
             return false;
         }
     }
@@ -336,7 +340,7 @@ final class Generations {
         try {
             open.close();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: closing generation {} failed", id, link.generation().number(), e);
+            LOG.warn("{}: closing generation {} failed", log, link.generation().number(), e);
         }
     }
 }

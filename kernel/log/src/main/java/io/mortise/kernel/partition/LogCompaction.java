@@ -145,7 +145,7 @@ final class LogCompaction {
     private synchronized void gaveUp(LogStorage storage, Exception why) {
         if (storage.equals(log.storage())) {
             failed = storage;
-            LOG.error("{}: not compacted until it is opened again", id, why);
+            LOG.error("{}: not compacted until it is opened again", log, why);
         } else {
             LOG.debug("{}: closed while it was compacted", id, why);
         }

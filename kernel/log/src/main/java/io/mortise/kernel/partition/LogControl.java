@@ -99,7 +99,7 @@ final class LogControl {
         } catch (RefusedException e) {
             leadership.recovering(e.refusal()); // it is opened when that comes
         } catch (IOException e) {
-            LOG.error("{}: where it lies cannot be told yet", id, e);
+            LOG.error("{}: where it lies cannot be told yet", log, e);
             leadership.recovering(cannotOpen(Reason.STORAGE_UNAVAILABLE, e));
             context.scheduler().schedule(this::open, PLACING_NANOS);
         } finally {
@@ -156,7 +156,7 @@ final class LogControl {
             log.configure(settings);
             boolean compacted = settings.compact() != null;
             long now = context.clock().wallMillis();
-            var replay = new LogReplay(id, opened, now, context.damage(), compacted);
+            var replay = new LogReplay(log, opened, now, context.damage(), compacted);
             PartitionState state = state(replay, opened);
             log.compaction().opened(opened);
             storage = opened;
@@ -193,7 +193,7 @@ final class LogControl {
             storage.truncate(keptOffset);
         } else if (storage.endOffset() < keptOffset) {
             long lost = keptOffset - storage.endOffset();
-            LOG.error("{}: the engine lost {} acknowledged offsets", id, lost);
+            LOG.error("{}: the engine lost {} acknowledged offsets", log, lost);
             context.metrics().lostOffsets.add(lost);
         }
         keptOffset = -1;
@@ -206,7 +206,7 @@ final class LogControl {
         int most = context.options().reopenTries();
         Reason reason = ++tries < most ? Reason.STORAGE_UNAVAILABLE : Reason.STORAGE_FAILED;
         if (tries < most) {
-            LOG.warn("{}: cannot be opened, try {} of {}", id, tries, most, cause);
+            LOG.warn("{}: cannot be opened, try {} of {}", log, tries, most, cause);
         } else if (tries == most) {
             LOG.error("{}: cannot be opened; it is tried on, and not told any more", id, cause);
         }
@@ -215,7 +215,11 @@ final class LogControl {
     }
 
     private Refusal cannotOpen(Reason reason, Exception cause) {
-        return new Refusal(reason, log.label() + " cannot be opened: " + cause.getMessage());
+        String why =
+                cause instanceof IOException || cause instanceof RefusedException
+                        ? cause.getMessage()
+                        : "an internal error occurred. See the broker's log";
+        return new Refusal(reason, log.label() + " cannot be opened: " + why);
     }
 
     private void suspectDirectories() {
@@ -334,7 +338,7 @@ final class LogControl {
         try {
             generations.ended(open, log.logEndOffset());
         } catch (IOException e) {
-            LOG.warn("{}: the next opening passes over offsets", id, e);
+            LOG.warn("{}: the next opening passes over offsets", log, e);
         }
     }
 
@@ -371,7 +375,7 @@ final class LogControl {
         try {
             open.close();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: closing failed", id, e);
+            LOG.warn("{}: closing failed", log, e);
         }
     }
 
@@ -453,7 +457,7 @@ final class LogControl {
             open.configure(settings.logConfig(settings.durability(), 0));
             log.configure(settings);
         } catch (IOException e) {
-            LOG.error("{}: the engine keeps its old configuration", id, e);
+            LOG.error("{}: the engine keeps its old configuration", log, e);
         }
     }
 
@@ -479,7 +483,7 @@ final class LogControl {
                 context.memory().capacityChanged();
             }
         } catch (IOException e) {
-            LOG.error("{}: offsets cannot be reserved", id, e);
+            LOG.error("{}: offsets cannot be reserved", log, e);
             context.scheduler().schedule(this::reserve, longestDelayNanos());
         } finally {
             lock.unlock();

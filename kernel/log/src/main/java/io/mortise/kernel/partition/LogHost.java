@@ -232,9 +232,24 @@ public final class LogHost implements AutoCloseable {
         disksInService().forEach(DiskGuard::check);
     }
 
-    /** Describes each disk whose engine refuses the records of clients for lack of space. */
+    /** Describes each directory that {@link #isFull is full}. */
     public List<String> fullDisks() {
-        return disksInService().filter(DiskGuard::isFull).map(DiskGuard::fullMessage).toList();
+        return directories().stream()
+                .filter(this::isFull)
+                .map(it -> "the disk of directory " + it.path() + " is full. " + DiskGuard.REMEDY)
+                .toList();
+    }
+
+    /**
+     * Returns true if partitions in the directory refuse the records of clients for lack of space.
+     */
+    public boolean isFull(LogDirectory directory) {
+        return directory.offline() == null
+                && engines.over(directory).stream()
+                        .anyMatch(
+                                engine ->
+                                        engine.writer().disk().isFull()
+                                                && !logsOf(engine.name()).isEmpty());
     }
 
     /** Describes each engine whose last write failed, unless its disk is full or offline. */

@@ -86,8 +86,10 @@ final class LogReads {
     }
 
     private Refusal unexpected(RuntimeException e) {
-        LOG.error("{}: reading failed", log.logId(), e);
-        return new Refusal(Reason.INTERNAL_ERROR, log.logId() + ": reading failed: " + e);
+        LOG.error("{}: reading failed", log, e);
+        return new Refusal(
+                Reason.INTERNAL_ERROR,
+                log.label() + " cannot be read because of an internal error. See the broker's log");
     }
 
     private void tell(
@@ -118,7 +120,7 @@ final class LogReads {
             }
         }
         throw new RefusedException(
-                Reason.BUSY, log.logId() + ": offset " + offset + " is being written");
+                Reason.BUSY, log.label() + ": offset " + offset + " is being written. Try again");
     }
 
     private @Nullable FetchedBatches readStored(long offset, int maxBytes, Visibility visibility) {
@@ -145,16 +147,24 @@ final class LogReads {
 
     private void checkRange(long offset) {
         if (offset < log.logStartOffset() || offset > log.logEndOffset()) {
-            throw new RefusedException(
-                    Reason.OFFSET_OUT_OF_RANGE,
-                    log.logId()
-                            + ": offset "
-                            + offset
-                            + " is not in "
-                            + log.logStartOffset()
-                            + " to "
-                            + log.logEndOffset());
+            throw new RefusedException(outOfRange(offset));
         }
+    }
+
+    private Refusal outOfRange(long offset) {
+        return new Refusal(
+                Reason.OFFSET_OUT_OF_RANGE,
+                "%s: offset %d is not in %d to %d. Read from an offset in that range"
+                        .formatted(log.label(), offset, log.logStartOffset(), log.logEndOffset()));
+    }
+
+    /** Omits the engine's message, which names its own files; the caller logs that. */
+    private Refusal cannotRead(Reason reason) {
+        return new Refusal(
+                reason,
+                log.label()
+                        + " cannot be read: its storage failed. Try again; the broker's log has the"
+                        + " cause");
     }
 
     private Refusal refusal(long offset, LogStorage from, Exception e) {
@@ -162,20 +172,23 @@ final class LogReads {
         if (now == null || !now.equals(from)) {
             return log.unavailable(); // closed meanwhile
         }
-        String message = log.logId() + ": offset " + offset + ": " + e.getMessage();
+
         return switch (e) {
-            case OffsetOutOfRangeException out -> new Refusal(Reason.OFFSET_OUT_OF_RANGE, message);
+            case OffsetOutOfRangeException out -> outOfRange(offset);
             case CorruptLogException corrupt -> {
-                context.damage().found(log.logId(), offset, corrupt);
-                yield new Refusal(Reason.CORRUPT, message);
+                context.damage().found(log.logId(), log.toString(), offset, corrupt);
+                yield new Refusal(
+                        Reason.CORRUPT,
+                        "%s is damaged at offset %d. Restore it from a backup, or skip the range that 'mortise storage check' names"
+                                .formatted(log.label(), offset));
             }
             case LogFailedException failed -> {
                 log.rounds().failed(from, failed);
-                yield new Refusal(Reason.STORAGE_UNAVAILABLE, message);
+                yield cannotRead(Reason.STORAGE_UNAVAILABLE);
             }
             default -> {
-                LOG.error("{}: cannot be read at offset {}", log.logId(), offset, e);
-                yield new Refusal(Reason.STORAGE_FAILED, message);
+                LOG.error("{}: cannot be read at offset {}", log, offset, e);
+                yield cannotRead(Reason.STORAGE_FAILED);
             }
         };
     }
@@ -205,7 +218,8 @@ final class LogReads {
         } catch (RefusedException e) {
             return e.refusal();
         } catch (IOException e) {
-            return new Refusal(Reason.STORAGE_FAILED, log.logId() + ": " + e);
+            LOG.warn("{}: the search for a timestamp failed", log, e);
+            return cannotRead(Reason.STORAGE_FAILED);
         } catch (RuntimeException e) {
             return unexpected(e);
         }

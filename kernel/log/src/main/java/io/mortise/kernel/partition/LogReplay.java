@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition;
 
 import io.mortise.kernel.record.TransactionMarker;
-import io.mortise.spi.LogId;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.LogSlice;
@@ -27,7 +26,7 @@ final class LogReplay {
     private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
     private static final int READ_BYTES = 1 << 20;
 
-    private final LogId id;
+    private final PartitionLog log;
     private final LogStorage storage;
     private final long nowMillis;
     private final DamagedRanges damage;
@@ -40,10 +39,14 @@ final class LogReplay {
      * @param compacted whether earlier batches of a producer may have been there
      */
     LogReplay(
-            LogId id, LogStorage storage, long nowMillis, DamagedRanges damage, boolean compacted) {
+            PartitionLog log,
+            LogStorage storage,
+            long nowMillis,
+            DamagedRanges damage,
+            boolean compacted) {
         this.damage = damage;
         this.compacted = compacted;
-        this.id = id;
+        this.log = log;
         this.storage = storage;
         this.nowMillis = nowMillis;
     }
@@ -78,12 +81,12 @@ final class LogReplay {
                 }
                 next = read;
             } catch (CorruptLogException e) {
-                long behind = damage.found(id, next, e);
+                long behind = damage.found(log.logId(), log.toString(), next, e);
                 LOG.error(
                         "{}: producers, transactions and epochs of the damaged offsets from {} on"
                             + " are not known: producers that wrote there may be refused until they"
                             + " begin anew",
-                        id,
+                        log,
                         next);
                 if (behind <= next) {
                     return;

@@ -68,7 +68,7 @@ final class LogStatus {
     /** A round of this leadership reached what the topic asks for. */
     boolean proven;
 
-    LogStatus(LogId id, PartitionContext context, int leaderEpoch) {
+    LogStatus(LogId id, String label, PartitionContext context, int leaderEpoch) {
         PartitionOptions options = context.options();
         this.id = id;
         this.leaderEpoch = leaderEpoch;
@@ -80,7 +80,7 @@ final class LogStatus {
                         options.largestChunkBytes());
         this.state = new LogState(options.snapshotBytes());
         this.lanes = new CallbackQueues(this, context.dispatchers());
-        this.unavailable = new Refusal(Reason.NOT_READY, id + " is being opened");
+        this.unavailable = new Refusal(Reason.NOT_READY, label + " is being opened. Try again");
     }
 
     // What others ask.

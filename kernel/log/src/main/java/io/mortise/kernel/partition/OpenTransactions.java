@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.partition;
 
+import io.mortise.spi.broker.Partition;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,12 +16,12 @@ import java.util.Map;
 
 /**
  * Measures how long the oldest open transaction of each partition has held back its last stable
- * offset. Ages are as precise as the interval between calls, and begin anew at a restart. Not
- * thread-safe.
+ * offset. Ages are as precise as the interval between calls, and begin anew at a restart. One
+ * thread at a time may take samples.
  */
 public final class OpenTransactions {
     private final Collection<PartitionLog> logs;
-    private Map<PartitionLog, FirstSeen> open = Map.of();
+    private volatile Map<Partition, FirstSeen> open = Map.of();
 
     private record FirstSeen(long offset, long nanos) {}
 
@@ -30,7 +34,7 @@ public final class OpenTransactions {
 
     /** Takes a sample, and returns the transactions of at least that age, the oldest first. */
     public List<Oldest> olderThan(Duration minimumAge, long nowNanos) {
-        Map<PartitionLog, FirstSeen> stillOpen = new HashMap<>();
+        Map<Partition, FirstSeen> stillOpen = new HashMap<>();
         List<Oldest> old = new ArrayList<>();
         for (PartitionLog log : logs) {
             long highWatermark = log.status().highWatermark;
@@ -51,5 +55,16 @@ public final class OpenTransactions {
         open = stillOpen;
         old.sort(Comparator.comparing(Oldest::age).reversed());
         return old;
+    }
+
+    /**
+     * Returns the age of the transaction that begins at an offset, or null if no sample has seen
+     * it. Any thread.
+     */
+    public @Nullable Duration age(Partition partition, long offset, long nowNanos) {
+        FirstSeen seen = open.get(partition);
+        return seen == null || seen.offset != offset
+                ? null
+                : Duration.ofNanos(nowNanos - seen.nanos);
     }
 }

@@ -8,6 +8,7 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Placement;
@@ -57,7 +58,7 @@ final class PartitionLog implements TransactionalPartition {
         this.topic = topic;
         this.id = id;
         this.settings = settings;
-        this.status = new LogStatus(id, context, leaderEpoch);
+        this.status = new LogStatus(id, label(), context, leaderEpoch);
         this.rounds = new LogRounds(this, context);
         this.leadership = new LogLeadership(this);
         this.sequencer = new Sequencer(this, context);
@@ -437,6 +438,8 @@ final class PartitionLog implements TransactionalPartition {
 
     @Override
     public String toString() {
-        return "PartitionLog[" + id + "]";
+        return id.tenant().equals(TenantId.DEFAULT)
+                ? label()
+                : label() + " of tenant '" + id.tenant().name() + "'";
     }
 }

@@ -145,7 +145,7 @@ final class Sequencer {
             }
         }
         if (target.disk().isFull() && marker == null && holdsClientRecords) {
-            return into.refused(log.cannotWrite(target.disk().fullMessage()));
+            return into.refused(log.cannotWrite("its disk is full. " + DiskGuard.REMEDY));
         }
         if (!target.admits(batches.readableBytes())) {
             return into.refused(writerBehind);

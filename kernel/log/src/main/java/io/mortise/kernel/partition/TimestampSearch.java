@@ -144,7 +144,7 @@ final class TimestampSearch {
         if (records == null) {
             throw new RefusedException(
                     Reason.CORRUPT,
-                    log.logId()
+                    log.label()
                             + ": batch at offset "
                             + BatchHeader.baseOffset(batches, at)
                             + ": "

@@ -233,7 +233,8 @@ public abstract class LogModelSuite {
 
         /** A read may be what meets a fault. */
         private static void madeToFail(CompletionException refused) {
-            assertThat(refused).hasMessageContaining("made to fail");
+            assertThat(refused)
+                    .hasMessageFindingMatch("made to fail|its storage failed|Check its disk");
         }
 
         private void append(int index) {

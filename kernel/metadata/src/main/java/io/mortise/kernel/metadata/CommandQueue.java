@@ -248,7 +248,10 @@ final class CommandQueue {
         } catch (RuntimeException e) {
             LOG.error("A metadata command failed; nothing was changed.", e);
             command.outcome.completeExceptionally(
-                    new RefusedException(Reason.INTERNAL_ERROR, "metadata command: " + e));
+                    new RefusedException(
+                            Reason.INTERNAL_ERROR,
+                            "the change failed because of an internal error. See the broker's"
+                                    + " log"));
         }
         return before;
     }

@@ -201,7 +201,7 @@ final class TopicDecisions {
     private static TopicEntry known(MetadataImage image, TopicId id) {
         TopicEntry topic = image.topic(id);
         if (topic == null) {
-            throw new RefusedException(Reason.UNKNOWN_TOPIC, "no topic has the id " + id);
+            throw new RefusedException(Reason.UNKNOWN_TOPIC, "the topic does not exist any more");
         }
         return topic;
     }

@@ -12,16 +12,22 @@ import { Audit } from "./pages/Audit";
 import { Charts } from "./pages/Charts";
 import { Client, Clients } from "./pages/Clients";
 import { Connector, Connectors } from "./pages/Connectors";
+import { Delayed, DelayedOfTopic } from "./pages/Delayed";
+import { Bindings, Exchanges, Policies } from "./pages/Exchanges";
 import { Group, Groups } from "./pages/Groups";
 import { Login, linkToken } from "./pages/Login";
 import { NewConnector } from "./pages/ConnectorForm";
 import { Overview } from "./pages/Overview";
 import { Plugins } from "./pages/Plugins";
 import { Queue, Queues } from "./pages/Queues";
+import { Retained } from "./pages/Retained";
 import { Rules } from "./pages/Rules";
 import { Session, Sessions } from "./pages/Sessions";
+import { Storage } from "./pages/Storage";
+import { showTenant, Tenants } from "./pages/Tenants";
 import { Topic } from "./pages/Topic";
 import { Topics } from "./pages/Topics";
+import { Transactions } from "./pages/Transactions";
 import { Users } from "./pages/Users";
 import { href, route } from "./route";
 import { useStore } from "./store";
@@ -39,8 +45,8 @@ interface Section {
   list: ComponentType;
   /** The page of one item, `#/ID/NAME/TAB`. */
   item?: ComponentType<{ name: string; tab?: string }>;
-  /** Another page that belongs here, `#/OTHER`. */
-  other?: [string, ComponentType];
+  /** Other pages that belong here, `#/OTHER`. */
+  others?: Map<string, ComponentType>;
 }
 
 const SECTIONS: Section[] = [
@@ -50,9 +56,29 @@ const SECTIONS: Section[] = [
   { id: "sessions", label: "Sessions", list: Sessions, item: Session },
   { id: "groups", label: "Consumer groups", list: Groups, item: Group },
   { id: "queues", label: "Queues", list: Queues, item: Queue },
-  { id: "connectors", label: "Connectors", list: Connectors, item: Connector, other: ["new-connector", NewConnector] },
+  {
+    id: "exchanges",
+    label: "Exchanges",
+    list: Exchanges,
+    others: new Map([
+      ["bindings", Bindings],
+      ["policies", Policies],
+    ]),
+  },
+  { id: "retained", label: "Retained messages", list: Retained },
+  { id: "delayed", label: "Delayed messages", list: Delayed, item: DelayedOfTopic },
+  { id: "transactions", label: "Open transactions", list: Transactions },
+  {
+    id: "connectors",
+    label: "Connectors",
+    list: Connectors,
+    item: Connector,
+    others: new Map([["new-connector", NewConnector]]),
+  },
   { id: "plugins", label: "Plugins", list: Plugins },
-  { id: "users", label: "Users and rules", list: Users, other: ["rules", Rules] },
+  { id: "users", label: "Users and rules", list: Users, others: new Map([["rules", Rules]]) },
+  { id: "tenants", label: "Tenants", list: Tenants },
+  { id: "storage", label: "Disks and alarms", list: Storage },
   { id: "charts", label: "Charts", list: Charts },
   { id: "audit", label: "Audit log", list: Audit },
 ];
@@ -93,7 +119,7 @@ function Shell({ user, tenant }: { user: Me; tenant: string }) {
   const { path } = useStore(route);
   const [menu, setMenu] = useState(false);
   const main = useRef<HTMLElement>(null);
-  const section = SECTIONS.find((it) => it.id === (path[0] || "overview") || it.other?.[0] === path[0]);
+  const section = SECTIONS.find((it) => it.id === (path[0] || "overview") || it.others?.has(path[0]));
   const page = href(...path.slice(0, 2));
   useLayoutEffect(() => {
     setMenu(false);
@@ -153,7 +179,7 @@ function Content({ section, path: [first, name, tab] }: { section?: Section; pat
       </Page>
     );
   if (name && section.item) return <section.item name={name} tab={tab} />;
-  const List = section.other && first === section.other[0] ? section.other[1] : section.list;
+  const List = section.others?.get(first) ?? section.list;
   return <List />;
 }
 
@@ -199,13 +225,9 @@ function Account({ user, tenant }: { user: Me; tenant: string }) {
 
 function ChangeTenant({ tenant }: { tenant: string }) {
   const [name, setName] = useState(tenant);
-  const show = async () => {
-    await get("/topics", { tenant: name, limit: 1 });
-    session.set({ ...session.value!, tenant: name });
-    return `Showing tenant ${name}`;
-  };
+
   return (
-    <FormDialog title="Change tenant" action="Show" onSubmit={show}>
+    <FormDialog title="Change tenant" action="Show" onSubmit={() => showTenant(name)}>
       <Input
         label="Tenant"
         required

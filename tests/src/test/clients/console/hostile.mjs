@@ -29,7 +29,7 @@ const written = (text) =>
     .replaceAll("\n", "\\n");
 
 /** The text is there, letter by letter, and nothing of it is obeyed. */
-async function asText(text, within = main) {
+export async function asText(text, within = main) {
   await see(written(text), within);
   assert.ok((await within.textContent()).includes(written(text)));
   assert.doesNotMatch((await page.locator("body").textContent()) + (await page.title()), /[\0\x1b\u202e]/);

@@ -66,6 +66,7 @@ export async function manageTopic() {
   await see("2 partitions");
   await follow("Settings");
   await see("172800000", row("retention.ms").first());
+  await see("2 d", row("retention.ms").first());
   await see("9223372036854775807", row("max.compaction.lag.ms"));
   await press("Change retention.ms");
   await fill({ "retention.ms": "" });

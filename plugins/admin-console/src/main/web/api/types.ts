@@ -61,6 +61,12 @@ export interface Will extends Value {
   delaySeconds: number;
 }
 
+export interface Health {
+  ready: boolean;
+  waitingFor: string[];
+  alarms: { name: string; message: string }[];
+}
+
 export interface Cluster {
   version: string;
   node: { id: number; endpoints: { listener: string; host: string; port: number }[] };

@@ -11,6 +11,7 @@ import { count } from "../text/format";
 import { confirm, FormDialog, openDialog } from "../ui/dialogs";
 import { Input, Select, useForm } from "../ui/fields";
 import { Await, Card, Empty, Note, Page, Protocol, State, Tile } from "../ui/layout";
+import { NameLink } from "../ui/Name";
 import { LocalList, RemoteList } from "../ui/tables";
 import { Text } from "../ui/Text";
 
@@ -23,8 +24,13 @@ interface Row {
 }
 
 interface Details extends Omit<Row, "members"> {
-  members: { name: string; address: string }[];
+  members: { name: string; address: string; assignments: Assignment[] }[];
   positions: { topic: string; partition: number; offset: number; end: number; lag: number }[];
+}
+
+interface Assignment {
+  topic: string;
+  partition: number;
 }
 
 interface Move {
@@ -37,6 +43,17 @@ interface Move {
 
 function byPartition(a: Pick<Move, "topic" | "partition">, b: typeof a): number {
   return a.topic.localeCompare(b.topic) || a.partition - b.partition;
+}
+
+/** One line for each topic, with its partitions. */
+function assigned(assignments: Assignment[]) {
+  if (!assignments.length) return <span class="absent">–</span>;
+  const partitions = (topic: string) => assignments.filter((it) => it.topic === topic).map((it) => it.partition);
+  return [...new Set(assignments.map((it) => it.topic))].map((topic) => (
+    <div>
+      <NameLink section="topics" name={topic} />: {partitions(topic).join(", ")}
+    </div>
+  ));
 }
 
 export function Groups() {
@@ -140,6 +157,7 @@ export function Group({ name }: { name: string }) {
                 columns={[
                   ["Client", (it) => <Text value={it.name} most={200} />],
                   ["Address", (it) => <Text value={it.address} />, "mono"],
+                  ["Assigned partitions", (it) => assigned(it.assignments), "name"],
                 ]}
               />
             </Card>

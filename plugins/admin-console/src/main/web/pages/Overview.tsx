@@ -5,7 +5,7 @@ import { useEffect, useState } from "preact/hooks";
 import { get } from "../api/client";
 import { useResource } from "../api/hooks";
 import { type Sample, total, useStatistics } from "../api/statistics";
-import type { Cluster, Message, MessagePage, TopicRow } from "../api/types";
+import type { Cluster, Health, Message, MessagePage, TopicRow } from "../api/types";
 import { href } from "../route";
 import { bytes, count, percent, rate } from "../text/format";
 import { Await, Badge, Card, Note, Page, Protocol, Tile } from "../ui/layout";
@@ -19,12 +19,6 @@ import { NoTopics } from "./Topics";
 const SECONDS = 300;
 const TOPICS_ASKED = 100;
 const TOPICS_SHOWN = 6;
-
-interface Health {
-  ready: boolean;
-  waitingFor: string[];
-  alarms: { name: string; message: string }[];
-}
 
 export function Overview() {
   const statistics = useStatistics(SECONDS);
@@ -53,6 +47,9 @@ export function Overview() {
               <Text value={it} />
             </p>
           ))}
+          <p>
+            <a href={href("storage")}>Disks and alarms</a>
+          </p>
         </Note>
       )}
       <Await loaded={statistics}>

@@ -20,6 +20,7 @@ import { ExportMessages, MessageTable } from "./MessageTable";
 interface Row {
   name: string;
   durable: boolean;
+  sharedSubscription: boolean;
   ready: number;
   unacknowledged: number;
   delayed: number;
@@ -61,6 +62,7 @@ export function Queues() {
                   <Text value={it.name} />
                 </a>{" "}
                 {!it.durable && <Badge>transient</Badge>}
+                {it.sharedSubscription && <Badge>shared subscription</Badge>}
               </>
             ),
             "name",

@@ -9,6 +9,7 @@ import { go, href } from "../route";
 import { count, duration } from "../text/format";
 import { confirm } from "../ui/dialogs";
 import { Await, Badge, Card, Empty, Facts, Page } from "../ui/layout";
+import { NameLink } from "../ui/Name";
 import { LocalList, RemoteList } from "../ui/tables";
 import { Ago, Text, TextOr } from "../ui/Text";
 import { WillCard } from "./Clients";
@@ -21,6 +22,8 @@ interface Common {
   expirySeconds: number | null;
   inFlight: number;
   behind: number;
+  behindExact: boolean;
+  sharedBacklog: number;
 }
 
 interface InFlight {
@@ -46,6 +49,8 @@ const state = (session: Common) =>
       <Badge>offline</Badge> <Ago millis={session.disconnectedSince} />
     </>
   );
+
+const behind = (session: Common) => `${session.behindExact ? "" : "at least "}${count(session.behind)}`;
 
 export function Sessions() {
   return (
@@ -75,7 +80,8 @@ export function Sessions() {
           ["User", (it) => <TextOr value={it.user} otherwise="anonymous" most={100} />, "minor"],
           ["Subscriptions", (it) => count(it.subscriptions), "number minor"],
           ["In flight", (it) => count(it.inFlight), "number minor"],
-          ["Behind", (it) => count(it.behind), "number"],
+          ["Shared backlog", (it) => count(it.sharedBacklog), "number minor"],
+          ["Behind", behind, "number"],
         ]}
       />
     </Page>
@@ -135,7 +141,11 @@ export function Session({ name }: { name: string }) {
                       "Kept without a client",
                       session.expirySeconds === null ? "for ever" : `for ${duration(session.expirySeconds)}`,
                     ],
-                    ["Behind", `${count(session.behind)} (at most so many messages wait for it)`],
+                    ["Messages that wait for it", behind(session)],
+                    session.sharedBacklog > 0 && [
+                      "Messages that wait in its shared subscriptions",
+                      count(session.sharedBacklog),
+                    ],
                   ]}
                 />
               </div>
@@ -145,7 +155,18 @@ export function Session({ name }: { name: string }) {
                 label="Subscriptions"
                 rows={session.subscriptions}
                 empty={<Empty title="No subscriptions" />}
-                columns={[["Topic filter", (it) => <Text value={it} most={1000} />, "mono"]]}
+                columns={[
+                  [
+                    "Topic filter",
+                    (it) =>
+                      it.startsWith("$share/") ? (
+                        <NameLink section="queues" name={it} />
+                      ) : (
+                        <Text value={it} most={1000} />
+                      ),
+                    "mono",
+                  ],
+                ]}
               />
             </Card>
             <Card title="In flight">

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
-import { change, path } from "../api/client";
+import { type ApiError, change, path } from "../api/client";
 import { useResource } from "../api/hooks";
 import { actsAs } from "../api/session";
 import type { TopicRow } from "../api/types";
@@ -10,17 +10,21 @@ import { go, href } from "../route";
 import { bytes, count, plural } from "../text/format";
 import { confirm, FormDialog, openDialog } from "../ui/dialogs";
 import { Input } from "../ui/fields";
-import { Await, Badge, Card, Empty, Facts, Page, Snippet, Tabs } from "../ui/layout";
+import { Await, Badge, Card, Empty, Facts, Note, Page, Snippet, Tabs } from "../ui/layout";
 import { LocalList } from "../ui/tables";
 import { Text, TextOr } from "../ui/Text";
 import { Messages } from "./Messages";
 import { PublishButton } from "./Publish";
+import { TopicConsumers } from "./TopicConsumers";
 import { useEndpoint } from "./Topics";
 
 interface Details extends TopicRow {
   /** Both are absent for who may not see settings. */
   configs?: Record<string, string>;
   configsInForce?: Record<string, string | null>;
+  /** Durations and sizes with their units. */
+  configsReadable?: Record<string, string>;
+  hiddenByTransactions: number;
   names: {
     mqtt?: { publish: string; filter: string };
     kafka?: { topic: string };
@@ -42,7 +46,7 @@ interface ConfigKey {
   doc: string;
 }
 
-const TABS = ["Messages", "Protocols", "Partitions", "Settings"];
+const TABS = ["Messages", "Consumers", "Protocols", "Partitions", "Settings"];
 
 export function Topic({ name, tab }: { name: string; tab?: string }) {
   const loaded = useResource<Details>(path`/topics/${name}`);
@@ -62,11 +66,11 @@ export function Topic({ name, tab }: { name: string; tab?: string }) {
         </b>{" "}
         and its {plural(topic!.messages, "message")} are deleted for every protocol. This cannot be undone.
       </>,
-      async () => {
-        await change("DELETE", path`/topics/${name}`);
-        go("topics");
-        return `Deleted topic ${name}`;
-      },
+      () =>
+        deleteTopic(name).catch((error: ApiError) => {
+          if (error.status !== 409) throw error;
+          openDialog(<ForceDelete name={name} refusal={error.message} />);
+        }),
     );
   return (
     <Page
@@ -90,15 +94,47 @@ export function Topic({ name, tab }: { name: string; tab?: string }) {
       <Await loaded={loaded}>
         {(topic) => (
           <>
+            {topic.hiddenByTransactions > 0 && (
+              <Note tone="warning">
+                <p>
+                  An open transaction hides {plural(topic.hiddenByTransactions, "message")} from this page and from
+                  other readers of committed records.{" "}
+                  <a href={`${href("transactions")}?search=${encodeURIComponent(name)}`}>Show the transactions</a>
+                </p>
+              </Note>
+            )}
             <Tabs tabs={TABS.map((it) => [it, href("topics", name, it.toLowerCase())])} current={current} />
             {current === 0 && <Messages topic={topic} />}
-            {current === 1 && <Protocols names={topic.names} />}
-            {current === 2 && <Partitions topic={topic} changeable={changeable} />}
-            {current === 3 && <Settings topic={topic} changeable={changeable} />}
+            {current === 1 && <TopicConsumers topic={name} />}
+            {current === 2 && <Protocols names={topic.names} />}
+            {current === 3 && <Partitions topic={topic} changeable={changeable} />}
+            {current === 4 && <Settings topic={topic} changeable={changeable} />}
           </>
         )}
       </Await>
     </Page>
+  );
+}
+
+async function deleteTopic(name: string, force?: true): Promise<string> {
+  await change("DELETE", path`/topics/${name}`, undefined, { force });
+  go("topics");
+  return `Deleted topic ${name}`;
+}
+
+function ForceDelete({ name, refusal }: { name: string; refusal: string }) {
+  return (
+    <FormDialog
+      title="The topic is still needed"
+      action="Delete anyway"
+      danger
+      onSubmit={() => deleteTopic(name, true)}
+    >
+      <Note tone="warning">
+        <Text value={refusal} />
+      </Note>
+      <p>If you delete the topic now, these messages are never delivered.</p>
+    </FormDialog>
   );
 }
 
@@ -234,7 +270,7 @@ function AddPartitions({ topic }: { topic: Details }) {
   );
 }
 
-function Settings({ topic: { name, configs = {}, configsInForce }, changeable }: PartProps) {
+function Settings({ topic: { name, configs = {}, configsInForce, configsReadable = {} }, changeable }: PartProps) {
   const loaded = useResource<{ configs: ConfigKey[] }>("/configs", {}, 0);
   if (!configsInForce)
     return (
@@ -268,9 +304,10 @@ function Settings({ topic: { name, configs = {}, configsInForce }, changeable }:
                 (it) => (
                   <>
                     <code>
-                      <TextOr value={configsInForce[it.name]} otherwise="none" />
+                      <TextOr value={configsReadable[it.name] ?? configsInForce[it.name]} otherwise="none" />
                     </code>{" "}
                     {it.name in configs && <Badge tone="good">set</Badge>}
+                    {it.name in configsReadable && <small class="minor">{configsInForce[it.name]}</small>}
                   </>
                 ),
                 "name",
@@ -294,6 +331,11 @@ function Settings({ topic: { name, configs = {}, configsInForce }, changeable }:
   );
 }
 
+function unitHint(setting: string): string {
+  if (setting.endsWith(".ms")) return " Milliseconds, or as in 30s, 12h, 7d.";
+  return setting.endsWith(".bytes") ? " Bytes, or as in 64KiB, 2GiB." : "";
+}
+
 function ChangeSetting({ topic, setting, present }: { topic: string; setting: ConfigKey; present: string }) {
   const [value, setValue] = useState(present);
   const save = async () => {
@@ -306,7 +348,7 @@ function ChangeSetting({ topic, setting, present }: { topic: string; setting: Co
       <Input
         label={setting.name}
         placeholder={setting.defaultValue ?? ""}
-        hint="Leave it empty for the default."
+        hint={`Leave it empty for the default.${unitHint(setting.name)}`}
         value={value}
         onChange={setValue}
       />

@@ -103,7 +103,7 @@ export function FormDialog({ action, danger, disabled, onSubmit, children, ...di
 }
 
 /** Asks before something that cannot be undone. The focus starts on Cancel. */
-export function confirm(action: string, consequence: ComponentChildren, run: () => Promise<string>) {
+export function confirm(action: string, consequence: ComponentChildren, run: () => Promise<string | void>) {
   openDialog(
     <FormDialog title={`${action}?`} action={action} danger onSubmit={run}>
       <p>{consequence}</p>

@@ -131,34 +131,41 @@ export function LocalList<T>({ searchIn, ...table }: TableProps<T> & { searchIn?
 interface RemoteProps<T> extends Omit<TableProps<T>, "rows"> {
   /** The resource, and the member of its answer that has the rows. */
   name: string;
+  /** The resource, if it is not `/NAME`. */
+  resource?: string;
   query?: Query;
+  /** The parameter that takes the search, and the label of its field; false if the list has no search. */
+  search?: [parameter: string, label: string] | false;
   filters?: ComponentChildren;
   shows?: (row: T) => boolean;
 }
 
 /** A list that the broker searches and cuts into pages. The search is part of the address. */
-export function RemoteList<T>({ name, query, filters, shows = () => true, ...table }: RemoteProps<T>) {
+export function RemoteList<T>(props: RemoteProps<T>) {
+  const { name, resource = `/${name}`, query, filters, shows = () => true, ...table } = props;
+  const { search = ["search", `Search ${table.label.toLowerCase()}`] } = props;
   const typed = useStore(route).query.get("search") ?? "";
-  const filter = { ...query, search: useSettled(typed) };
+  const settled = useSettled(typed);
+  const filter = { ...query, ...(search && { [search[0]]: settled }) };
   const { cursor, pager } = useCursors(JSON.stringify(filter));
-  const loaded = useResource<Record<string, unknown>>(`/${name}`, { ...filter, limit: PAGE_ROWS, after: cursor });
+  const loaded = useResource<Record<string, unknown>>(resource, { ...filter, limit: PAGE_ROWS, after: cursor });
   return (
     <Card>
-      <div class="toolbar">
-        <Search
-          label={`Search ${table.label.toLowerCase()}`}
-          value={typed}
-          onChange={(search) => setQuery({ search })}
-        />
-        {filters}
-      </div>
+      {search && (
+        <div class="toolbar">
+          <Search label={search[1]} value={typed} onChange={(text) => setQuery({ search: text })} />
+          {filters}
+        </div>
+      )}
       <Await loaded={loaded}>
         {(page) => (
           <>
             <Table
               {...table}
               rows={(page[name] as T[]).filter(shows)}
-              empty={Object.values(filter).some(Boolean) ? NO_MATCH : table.empty}
+              empty={
+                Object.entries(filter).some(([key, value]) => value && key !== "valueBytes") ? NO_MATCH : table.empty
+              }
             />
             {pager(page.next as string | null)}
           </>

@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.time.Instant;
+import java.util.stream.Collectors;
 
 /** {@code group ...}. */
 @Command(
@@ -74,9 +75,17 @@ final class GroupCommands {
             out().println("name   " + text(group, "name"));
             out().println("state  " + text(group, "state"));
             out().println("lag    " + text(group, "lag"));
-            var members = new Table("MEMBER", "ADDRESS");
+            var members = new Table("MEMBER", "ADDRESS", "ASSIGNED");
             for (JsonNode member : group.path("members")) {
-                members.row(text(member, "name"), text(member, "address"));
+                String assigned =
+                        member.path("assignments")
+                                .valueStream()
+                                .map(it -> text(it, "topic") + "-" + text(it, "partition"))
+                                .collect(Collectors.joining(" "));
+                members.row(
+                        text(member, "name"),
+                        text(member, "address"),
+                        assigned.isEmpty() ? "-" : assigned);
             }
             out().println();
             members.print(out());

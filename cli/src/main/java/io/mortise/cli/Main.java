@@ -34,10 +34,15 @@ public final class Main {
         COMMANDS.put("session", SessionCommands.class);
         COMMANDS.put("group", GroupCommands.class);
         COMMANDS.put("queue", QueueCommands.class);
+        COMMANDS.put("exchange", ExchangeCommands.class);
+        COMMANDS.put("retained", RetainedCommands.class);
+        COMMANDS.put("delayed", DelayedCommands.class);
+        COMMANDS.put("transaction", TransactionCommands.class);
         COMMANDS.put("backup", BackupCommands.class);
         COMMANDS.put("storage", StorageCommands.class);
         COMMANDS.put("plugin", PluginCommands.class);
         COMMANDS.put("topic", TopicCommands.class);
+        COMMANDS.put("tenant", TenantCommands.class);
         COMMANDS.put("user", UserCommands.class);
         COMMANDS.put("acl", AclCommands.class);
         COMMANDS.put("audit", AuditCommand.class);

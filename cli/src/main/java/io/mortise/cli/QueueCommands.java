@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 /** {@code queue ...}. */
 @Command(
         name = "queue",
-        description = "Queues, as AMQP's clients declare them.",
+        description = "AMQP's queues and MQTT's shared subscriptions.",
         mixinStandardHelpOptions = true,
         subcommands = {
             QueueCommands.List.class,

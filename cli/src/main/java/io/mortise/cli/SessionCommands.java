@@ -20,13 +20,19 @@ import picocli.CommandLine.Parameters;
 final class SessionCommands {
     private SessionCommands() {}
 
+    private static String behind(JsonNode session) {
+        return (session.path("behindExact").asBoolean(true) ? "" : "at least ")
+                + BrokerCommand.text(session, "behind");
+    }
+
     @Command(
             name = "list",
             description = "Lists kept sessions and what waits for them.",
             footer = {
                 "",
-                "BEHIND counts the messages in its topics that a session has yet to look at; those",
-                "that its subscriptions match are delivered."
+                "BEHIND counts the messages that wait for the session. SHARED counts those that"
+                        + " wait",
+                "for any member of its shared subscriptions."
             })
     static final class List extends ListCommand {
         List() {
@@ -37,7 +43,8 @@ final class SessionCommands {
                     "AWAY SINCE",
                     "SUBSCRIPTIONS",
                     "IN FLIGHT",
-                    "BEHIND");
+                    "BEHIND",
+                    "SHARED");
         }
 
         @Override
@@ -50,7 +57,8 @@ final class SessionCommands {
                         : time(session, "disconnectedSince"),
                 text(session, "subscriptions"),
                 text(session, "inFlight"),
-                text(session, "behind")
+                behind(session),
+                text(session, "sharedBacklog")
             };
         }
     }
@@ -73,7 +81,8 @@ final class SessionCommands {
             String expiry = text(session, "expirySeconds");
             out().println("kept           " + (expiry.isEmpty() ? "for ever" : expiry + " s"));
             out().println("in flight      " + text(session, "inFlight"));
-            out().println("behind         " + text(session, "behind"));
+            out().println("behind         " + behind(session));
+            out().println("shared backlog " + text(session, "sharedBacklog"));
             if (session.hasNonNull("will")) {
                 out().println(
                                 "will           "

@@ -7,14 +7,64 @@ import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+import java.util.Locale;
+
 /** {@code storage ...}. */
 @Command(
         name = "storage",
         description = "What the storage engines keep.",
         mixinStandardHelpOptions = true,
-        subcommands = StorageCommands.Check.class)
+        subcommands = {StorageCommands.List.class, StorageCommands.Check.class})
 final class StorageCommands {
     private StorageCommands() {}
+
+    @Command(
+            name = "list",
+            description =
+                    "Lists the log directories with their free space. 'mortise status' shows"
+                            + " alarms.")
+    static final class List extends ListCommand {
+        private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB"};
+
+        List() {
+            super("directories", "DIRECTORY", "PARTITIONS", "DISK SIZE", "FREE", "STATE");
+        }
+
+        @Override
+        String target() {
+            return "/storage";
+        }
+
+        private static String state(JsonNode row) {
+            if (!row.path("online").asBoolean()) {
+                return text(row, "reason");
+            }
+            return row.path("full").asBoolean() ? "full" : "in service";
+        }
+
+        private static String size(JsonNode bytes) {
+            if (!bytes.isNumber()) {
+                return "-";
+            }
+            double value = bytes.asDouble();
+            int unit = 0;
+            for (; value >= 1000 && unit < UNITS.length - 1; unit++) {
+                value /= 1000;
+            }
+            return String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit]);
+        }
+
+        @Override
+        Object[] cells(JsonNode row) {
+            return new Object[] {
+                text(row, "path"),
+                text(row, "partitions"),
+                size(row.path("totalBytes")),
+                size(row.path("freeBytes")),
+                state(row)
+            };
+        }
+    }
 
     @Command(
             name = "check",

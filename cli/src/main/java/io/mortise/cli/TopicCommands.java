@@ -21,6 +21,7 @@ import java.util.Map;
             TopicCommands.List.class,
             TopicCommands.Create.class,
             TopicCommands.Describe.class,
+            TopicCommands.Consumers.class,
             TopicCommands.Config.class,
             TopicCommands.Delete.class
         })
@@ -100,6 +101,13 @@ final class TopicCommands {
             out().println("name        " + text(topic, "name"));
             out().println("id          " + text(topic, "id"));
             out().println("durability  " + text(topic, "durability"));
+            if (topic.path("hiddenByTransactions").asLong() > 0) {
+                out().println(
+                                "hidden      "
+                                        + text(topic, "hiddenByTransactions")
+                                        + " messages, by open transactions: see 'mortise"
+                                        + " transaction list'");
+            }
             out().println();
             printPartitions(topic);
             out().println();
@@ -148,12 +156,54 @@ final class TopicCommands {
         }
 
         private void printConfigs(JsonNode topic) {
-            var table = new Table("CONFIG", "VALUE", "SET BY");
+            var table = new Table("CONFIG", "VALUE", "SET BY", "IN UNITS");
             for (Map.Entry<String, JsonNode> config : topic.path("configsInForce").properties()) {
                 boolean own = topic.path("configs").has(config.getKey());
-                table.row(config.getKey(), config.getValue().asText(), own ? "topic" : "default");
+                table.row(
+                        config.getKey(),
+                        config.getValue().asText(),
+                        own ? "topic" : "default",
+                        text(topic.path("configsReadable"), config.getKey()));
             }
             table.print(out());
+        }
+    }
+
+    @Command(
+            name = "consumers",
+            description = "Lists the groups, queues and MQTT subscribers that read a topic.")
+    static final class Consumers extends ListCommand {
+        @Parameters(paramLabel = "NAME")
+        private String name = "";
+
+        Consumers() {
+            super("consumers", "KIND", "NAME", "PROTOCOL", "CONNECTED", "BACKLOG");
+        }
+
+        @Override
+        String target() {
+            return "/topics/" + encoded(name) + "/consumers";
+        }
+
+        @Override
+        void printFooter(JsonNode firstPage) {
+            if (!firstPage.path("waitingSessions").isEmpty()) {
+                var sessions = new Table("SESSIONS WITH WAITING MESSAGES (AT MOST 100)");
+                firstPage.path("waitingSessions").forEach(it -> sessions.row(it.asText()));
+                out().println();
+                sessions.print(out());
+            }
+        }
+
+        @Override
+        Object[] cells(JsonNode row) {
+            return new Object[] {
+                text(row, "kind"),
+                text(row, "name"),
+                orDash(row, "protocol"),
+                text(row, "consumers"),
+                orDash(row, "backlog")
+            };
         }
     }
 
@@ -202,9 +252,15 @@ final class TopicCommands {
         @Parameters(paramLabel = "NAME")
         private String name = "";
 
+        @Option(
+                names = "--force",
+                description =
+                        "Even if queues or sessions have messages pending in it, which are lost.")
+        private boolean force;
+
         @Override
         void run(ControlClient broker) {
-            broker.delete("/topics/" + encoded(name));
+            showWarning(broker.delete("/topics/" + encoded(name) + (force ? "?force=true" : "")));
             out().println("topic '" + name + "' is deleted");
         }
     }

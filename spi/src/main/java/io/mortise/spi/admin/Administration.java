@@ -59,6 +59,15 @@ public interface Administration {
     /** Alive, and every started protocol ready: what a load balancer asks. */
     Health health();
 
+    /**
+     * Returns {@link #health} for callers who have not logged in. Its alarms name no topic,
+     * directory or cause of a failure.
+     */
+    default Health publicHealth() {
+        Health health = health();
+        return new Health(health.live(), health.ready(), health.waitingFor());
+    }
+
     /** Metrics in Prometheus' text format 0.0.4. */
     String metrics();
 

@@ -44,8 +44,17 @@ public interface Topics {
      */
     CompletionStage<Topic> createAutomatically(TenantId tenant, String name);
 
-    /** Deletes a topic and its logs. */
+    /** Deletes a topic and its logs, even if queues or sessions lose messages. */
     CompletionStage<Void> delete(TopicId id);
+
+    /**
+     * Deletes a topic unless queues or persistent sessions have messages pending in it; then it
+     * fails as {@code IN_USE}, naming some of them. Consumer groups do not prevent the deletion.
+     * Use this for the requests of clients.
+     */
+    default CompletionStage<Void> deleteIfUnneeded(TopicId id) {
+        return delete(id); // for a broker without queues and sessions
+    }
 
     /** Raises the number of partitions to {@code total}. */
     CompletionStage<Void> addPartitions(TopicId id, int total);

@@ -43,8 +43,21 @@ public interface ConsumerGroups {
      *
      * @param name as the client calls itself
      * @param address of the client
+     * @param assignments the partitions that it reads; empty if the broker does not know them
      */
-    record Member(String name, String address) {}
+    record Member(String name, String address, List<Assignment> assignments) {
+        public Member {
+            assignments = List.copyOf(assignments);
+        }
+
+        /** A member whose assignments are unknown. */
+        public Member(String name, String address) {
+            this(name, address, List.of());
+        }
+    }
+
+    /** A partition that is assigned to a member, with the name of its topic. */
+    record Assignment(String topic, int partition) {}
 
     /**
      * Where a group reads on in a partition.

@@ -28,6 +28,16 @@ public interface ProtocolQueues {
     @Nullable Description describeQueue(TenantId tenant, String queue);
 
     /**
+     * Returns the name of the topic that a queue consists of, such as the log of an AMQP stream;
+     * null for an ordinary queue.
+     *
+     * @param queue as in {@link io.mortise.spi.queue.QueueSpec#name}
+     */
+    default @Nullable String topicOfQueue(TenantId tenant, String queue) {
+        return null;
+    }
+
+    /**
      * The last death of a dead letter that this protocol published; null for any other message,
      * whatever its publisher claims.
      *

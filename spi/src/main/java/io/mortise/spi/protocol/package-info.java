@@ -5,7 +5,7 @@
  * accepted channels.
  */
 @NullMarked
-@Version("0.1.4")
+@Version("0.1.5")
 @Export
 package io.mortise.spi.protocol;
 

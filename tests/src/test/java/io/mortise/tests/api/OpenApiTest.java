@@ -129,6 +129,14 @@ class OpenApiTest {
                         + " 'headers': [{'name': 'h', 'valueBase64': '/w=='}]}");
         api.post("/messages", "[{'topic': 'a', 'keyBase64': '/w==', 'value': null}]");
         getAll("/topics", "/topics/a", "/configs", "/messages?topic=a&from=start");
+        getAll("/topics/a/consumers", "/transactions", "/retained", "/retained/a%2Fb");
+        api.call(200, "DELETE", "/retained?filter=a/b", "");
+        api.post("/topics", "{'name': 'later', 'configs': {'delivery.delay.ms': '1h'}}");
+        api.post("/messages", "{'topic': 'later', 'value': 'x'}");
+        api.get("/delayed");
+        String id = api.get("/delayed/later").at("/messages/0/id").asText();
+        api.call(200, "DELETE", "/delayed/later/" + id, "");
+        api.call(200, "DELETE", "/delayed/later", "");
     }
 
     private static void clientsAndSessions() {
@@ -155,7 +163,13 @@ class OpenApiTest {
             connection.createChannel().queueDeclare("..", true, false, false, null);
         }
         api.post("/messages", "{'topic': 'amq.default/..', 'value': 'x'}");
-        getAll("/queues", "/queues/=..", "/queues/=../messages");
+        getAll(
+                "/queues",
+                "/queues/=..",
+                "/queues/=../messages",
+                "/exchanges",
+                "/bindings",
+                "/policies");
         api.post("/queues/=../replay", "{'limit': 1}");
         api.post("/queues/=../purge", "");
     }
@@ -241,7 +255,13 @@ class OpenApiTest {
     }
 
     private static void theBroker() {
-        getAll("/cluster", "/health", "/statistics?seconds=60", "/storage", "/openapi.json");
+        getAll(
+                "/cluster",
+                "/tenants",
+                "/health",
+                "/statistics?seconds=60",
+                "/storage",
+                "/openapi.json");
         api.post("/storage/segment/check", "");
         api.post("/backups", "{'file': '" + folder.resolve("backup") + "'}");
     }

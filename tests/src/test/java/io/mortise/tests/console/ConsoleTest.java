@@ -20,10 +20,12 @@ import io.mortise.tests.process.BrokerProcess;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -77,7 +79,12 @@ final class ConsoleTest {
         this.directory = directory;
         // It lives for a minute: C1 alone and cheap hashes leave the processor to the browser.
         broker =
-                new BrokerProcess(directory, "plugins: {auth-builtin: {iterations: 10000}}\n")
+                new BrokerProcess(
+                                directory,
+                                """
+                                plugins: {auth-builtin: {iterations: 10000}}
+                                monitoring: {oldTransactionSeconds: 1}
+                                """)
                         .under("env", "MORTISE_JAVA_OPTS=-XX:TieredStopAtLevel=1");
         browser = new Browser(broker);
         broker.start();
@@ -372,20 +379,89 @@ final class ConsoleTest {
         browser.step("pagedTopics");
 
         browser.step("anotherTenant");
+        browser.step("tenants");
         browser.step("belowAPath", newToken());
     }
 
     @Test
     @Order(17)
-    void managesUsersAndRules() throws Exception {
-        browser.step("createUsers");
-        producer.send(new ProducerRecord<>("greetings", "still without a password")).get();
-        browser.step("rules");
-        browser.step("hostileUser", NAME.replace(" ", "/")); // names of users have no blanks
+    void showsWhoReadsATopicAndAsksBeforeDeletingOneThatIsNeeded() throws Exception {
+        createTopics("needed");
+        Channel amqp = clients.amqp("router");
+        amqp.exchangeDeclare(NAME, "direct", false, false, Map.of(NAME, NAME));
+        amqp.queueDeclare("routed", true, false, false, null);
+        amqp.queueBind("routed", NAME, NAME);
+        amqp.queueBind("routed", "amq.topic", "needed.#");
+        producer.send(new ProducerRecord<>("needed", "k", "v")).get();
+        browser.step("routing", NAME);
+        browser.step("consumersAndForcedDeletion");
+        assertThat(admin.listTopics().names().get()).doesNotContain("needed");
+        assertThat(broker.log()).contains("deleted by force, with the messages for queue 'routed'");
+
+        KafkaConsumer<String, String> consumer = clients.consumer("assigned");
+        consumer.subscribe(List.of("numbers"));
+        assertThat(consumer.poll(Duration.ofMinutes(1))).isNotEmpty();
+        browser.step("assignments");
     }
 
     @Test
     @Order(18)
+    void showsTransactionsAlarmsAndRetainedAndDelayedMessages() throws Exception {
+        createTopics("ledger");
+        Map<String, Object> settings =
+                Map.of(
+                        "bootstrap.servers",
+                        broker.bootstrap(),
+                        "transactional.id",
+                        "slow",
+                        "transaction.timeout.ms",
+                        600_000);
+        try (var slow =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            slow.initTransactions();
+            slow.beginTransaction();
+            slow.send(new ProducerRecord<>("ledger", "open")).get();
+            browser.step("anOpenTransaction");
+            slow.commitTransaction();
+        }
+
+        Mqtt5BlockingClient mqtt = clients.mqtt("keeper");
+        mqtt.connect();
+        for (String level : List.of(LEVEL, "plain")) {
+            mqtt.publishWith()
+                    .topic("kept/" + level)
+                    .qos(MqttQos.AT_LEAST_ONCE)
+                    .retain(true)
+                    .payload(bytes(level))
+                    .send();
+        }
+        browser.step("retainedMessages", LEVEL);
+
+        broker.command("topic", "create", "later", "--config", "delivery.delay.ms=1h");
+        producer.send(new ProducerRecord<>("later", NAME, NAME));
+        producer.send(new ProducerRecord<>("later", "plain"));
+        producer.flush();
+        browser.step("delayedMessages", NAME);
+    }
+
+    @Test
+    @Order(19)
+    void managesUsersAndRules() throws Exception {
+        browser.step("createUsers");
+        producer.send(new ProducerRecord<>("greetings", "still without a password")).get();
+        browser.step("rules");
+        Files.writeString(
+                directory.resolve("conf/users.yaml"),
+"""
+users: [{name: frida, password: of the file}]
+rules: [{principal: 'User:frida', pattern: filed, operation: write}]
+""");
+        browser.step("theUsersFileUndoesADeletion", "frida");
+        browser.step("hostileUser", NAME.replace(" ", "/")); // names of users have no blanks
+    }
+
+    @Test
+    @Order(20)
     void offersEachRoleItsActionsUntilTheSessionEnds() throws Exception {
         browser.step("roles");
         browser.step("visit", "nowhere");

@@ -20,6 +20,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.runtime.StorageFile;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.ForwardingFileLayer;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -48,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Each alarm appears in the health route, the metrics and {@code mortise status}, and ends. */
@@ -57,6 +60,7 @@ final class AlarmsTest {
     private static final long BELOW_THE_RESERVE = 30 << 20;
 
     private final AtomicLong usableBytes = new AtomicLong(PLENTY);
+    private final AtomicBoolean forcesFail = new AtomicBoolean();
     private final HttpClient http = HttpClient.newHttpClient();
 
     @TempDir private Path data;
@@ -68,6 +72,7 @@ final class AlarmsTest {
         return EmbeddedBroker.builder(data)
                 .plugins(
                         "storage-segment",
+                        "storage-rocksdb",
                         "admin-http",
                         "protocol-mqtt",
                         "protocol-kafka",
@@ -80,7 +85,26 @@ final class AlarmsTest {
                                     public long usableBytes() {
                                         return usableBytes.get();
                                     }
+
+                                    @Override
+                                    protected StorageFile around(StorageFile file) {
+                                        return file.path().contains("commit/")
+                                                ? failing(file)
+                                                : file;
+                                    }
                                 });
+    }
+
+    private StorageFile failing(StorageFile file) {
+        return new ForwardingFileLayer.File(file) {
+            @Override
+            public void force() throws IOException {
+                if (forcesFail.get()) {
+                    throw new IOException("sector 7 is unwritable");
+                }
+                super.force();
+            }
+        };
     }
 
     @AfterEach
@@ -120,7 +144,7 @@ final class AlarmsTest {
     private void awaitAlarm(String name, String message) throws Exception {
         Await.until("the alarm " + name, () -> !alarms().isEmpty());
         assertThat(alarms().findValuesAsText("name")).containsExactly(name);
-        assertThat(alarms().findValuesAsText("message").getFirst()).contains(message);
+        assertThat(get("/api/v1/health")).contains(message);
         assertThat(status("").output()).contains(message, "[" + name + "]");
         assertThat(get("/metrics")).contains("mortise_broker_alarms{alarm=\"" + name + "\"} 1");
     }
@@ -177,7 +201,10 @@ final class AlarmsTest {
 
         usableBytes.set(BELOW_THE_RESERVE);
 
-        awaitAlarm("disk-full", "is full. Free space");
+        awaitAlarm("disk-full", data.getFileName() + " is full. Free space");
+        assertThat(get("/health/ready")).doesNotContain(data.getFileName().toString());
+        assertThat(get("/api/v1/storage"))
+                .contains("\"full\":true", "\"freeBytes\":" + BELOW_THE_RESERVE);
         assertThatThrownBy(() -> publish(publisher, "refused"))
                 .isInstanceOfSatisfying(
                         Mqtt5PubAckException.class,
@@ -228,6 +255,43 @@ final class AlarmsTest {
     }
 
     @Test
+    void aFailedWriteNamesItsCauseToOperatorsOnly() throws Exception {
+        broker = builder().start();
+        Mqtt5BlockingClient publisher = mqtt("publisher");
+        publisher.connect();
+        publish(publisher, "before");
+
+        forcesFail.set(true);
+        assertThatThrownBy(() -> publish(publisher, "refused"))
+                .isInstanceOfSatisfying(
+                        Mqtt5PubAckException.class,
+                        refusal ->
+                                assertThat(
+                                                refusal.getMqttMessage()
+                                                        .getReasonString()
+                                                        .orElseThrow()
+                                                        .toString())
+                                        .startsWith("topic 'plant' partition")
+                                        .doesNotContain("sector", "commit/", "Exception"));
+        awaitAlarm("write-failed", "sector 7 is unwritable");
+        assertThat(get("/health/ready")).doesNotContain("sector");
+
+        forcesFail.set(false);
+        Await.until("a write succeeds", () -> publishes(publisher));
+        awaitNoAlarm();
+        publisher.disconnect();
+    }
+
+    private static boolean publishes(Mqtt5BlockingClient client) {
+        try {
+            publish(client, "after");
+            return true;
+        } catch (Mqtt5PubAckException refused) {
+            return false;
+        }
+    }
+
+    @Test
     void anOldTransactionIsNamedUntilItEnds() throws Exception {
         broker = builder().start();
         Map<String, Object> config =
@@ -243,6 +307,7 @@ final class AlarmsTest {
             producer.send(new ProducerRecord<>("orders", 0, "k", "v")).get();
 
             awaitAlarm("old-transaction", "in topic 'orders' partition 0");
+            assertThat(get("/health/ready")).doesNotContain("orders");
             assertThat(status("").output()).as("without internal topics").contains("topics    1\n");
 
             producer.commitTransaction();

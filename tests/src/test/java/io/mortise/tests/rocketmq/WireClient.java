@@ -15,12 +15,12 @@ import java.net.Socket;
 import java.util.HashMap;
 
 /** Single requests on a socket, in frames that RocketMQ's own classes make and read. */
-final class WireClient implements AutoCloseable {
+public final class WireClient implements AutoCloseable {
     private final Socket socket = new Socket();
     private final int port;
 
     /** Connects with its first bytes: the broker does not wait long for those. */
-    WireClient(int port) throws IOException {
+    public WireClient(int port) throws IOException {
         this.port = port;
         socket.setSoTimeout(60_000);
         socket.setTcpNoDelay(true);
@@ -39,7 +39,7 @@ final class WireClient implements AutoCloseable {
         return request;
     }
 
-    RemotingCommand call(int code, String fields, String body) throws Exception {
+    public RemotingCommand call(int code, String fields, String body) throws Exception {
         return call(request(code, fields, body));
     }
 

@@ -203,6 +203,15 @@ public final class AdminCall {
             return parameters.getOrDefault(name, "");
         }
 
+        /** False if it is absent. */
+        public boolean flag(String name) {
+            String text = parameters.getOrDefault(name, "false");
+            if (!text.equals("true") && !text.equals("false")) {
+                throw invalid("'" + name + "' must be true or false");
+            }
+            return text.equals("true");
+        }
+
         public long number(String name, long fallback, long least, long most) {
             String text = parameters.get(name);
             if (text == null) {

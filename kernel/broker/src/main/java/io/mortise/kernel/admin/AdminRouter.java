@@ -11,6 +11,7 @@ import io.mortise.spi.admin.Administration;
 import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,7 +70,14 @@ public final class AdminRouter implements Administration {
         this.security = security;
         this.health = health;
         this.metrics = metrics;
-        route("GET", "/health", Right.JUDGED_BY_HANDLER, _ -> health());
+        route(
+                "GET",
+                "/health",
+                Right.JUDGED_BY_HANDLER,
+                call ->
+                        call.allows(Operation.DESCRIBE, ResourceType.CLUSTER, CallerRights.BROKER)
+                                ? health()
+                                : publicHealth());
         route("GET", "/openapi.json", Right.JUDGED_BY_HANDLER, _ -> OpenApiDocument.read());
         logins.addRoutes(this);
         audit.addRoutes(this);
@@ -272,6 +280,11 @@ public final class AdminRouter implements Administration {
     @Override
     public Health health() {
         return health.get();
+    }
+
+    @Override
+    public Health publicHealth() {
+        return PublicHealth.of(health());
     }
 
     @Override

@@ -10,7 +10,9 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ConsumerGroupChanges;
 import io.mortise.spi.protocol.ConsumerGroups;
+import io.mortise.spi.protocol.ConsumerGroups.Assignment;
 import io.mortise.spi.protocol.ConsumerGroups.Group;
+import io.mortise.spi.protocol.ConsumerGroups.Member;
 import io.mortise.spi.protocol.ConsumerGroups.Position;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
@@ -18,6 +20,7 @@ import io.mortise.spi.security.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,7 +65,7 @@ public final class GroupRoutes {
                 routes::delete);
     }
 
-    private record Named(String protocol, ConsumerGroups owner, String name) {
+    record Named(String protocol, ConsumerGroups owner, String name) {
         /** Null if there is no such group. */
         @Nullable Group read(TenantId tenant) {
             try {
@@ -173,7 +176,7 @@ public final class GroupRoutes {
             if (!call.allows(Operation.DESCRIBE, ResourceType.TOPIC, position.topic())) {
                 continue;
             }
-            long end = end(tenant, position);
+            long end = end(topics, tenant, position);
             long behind = Math.max(0, end - position.offset());
             lag += behind;
             Map<String, Object> each = new LinkedHashMap<>();
@@ -188,7 +191,11 @@ public final class GroupRoutes {
         row.put("name", group.name());
         row.put("protocol", protocol);
         row.put("state", group.state());
-        row.put("members", whole ? group.members() : group.members().size());
+        row.put(
+                "members",
+                whole
+                        ? group.members().stream().map(it -> visible(call, it)).toList()
+                        : group.members().size());
         row.put("lag", lag);
         if (whole) {
             row.put("positions", positions);
@@ -196,8 +203,24 @@ public final class GroupRoutes {
         return row;
     }
 
+    /** Omits the assignments in topics that the caller may not describe. */
+    private static Member visible(AdminCall call, Member member) {
+        return new Member(
+                member.name(),
+                member.address(),
+                member.assignments().stream()
+                        .filter(
+                                it ->
+                                        call.allows(
+                                                Operation.DESCRIBE, ResourceType.TOPIC, it.topic()))
+                        .sorted(
+                                Comparator.comparing(Assignment::topic)
+                                        .thenComparingInt(Assignment::partition))
+                        .toList());
+    }
+
     /** -1 if the partition is not served, or there is no such topic any more. */
-    private long end(TenantId tenant, Position position) {
+    static long end(Topics topics, TenantId tenant, Position position) {
         Topic topic = topics.find(tenant, position.topic());
         Partition partition =
                 topic == null || position.partition() >= topic.partitionCount()

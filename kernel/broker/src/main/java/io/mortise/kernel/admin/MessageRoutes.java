@@ -192,19 +192,23 @@ public final class MessageRoutes {
         byte[] value = message.value();
         JsonBytes.put(row, "value", JsonBytes.cut(value, valueBytes));
         row.put("valueBytes", value == null ? 0 : value.length);
-        List<Map<String, Object>> headers = new ArrayList<>();
-        for (Header header : message.headers()) {
-            Map<String, Object> each = new LinkedHashMap<>();
-            each.put("name", header.name());
-            JsonBytes.put(each, "value", header.value());
-            headers.add(each);
-        }
-        row.put("headers", headers);
+        row.put("headers", headers(message.headers()));
         row.put("retained", message.retained());
         row.put("qos", message.qos());
         if (message.expirySeconds() >= 0) {
             row.put("expirySeconds", message.expirySeconds());
         }
         return row;
+    }
+
+    static List<Map<String, Object>> headers(List<Header> all) {
+        List<Map<String, Object>> headers = new ArrayList<>();
+        for (Header header : all) {
+            Map<String, Object> each = new LinkedHashMap<>();
+            each.put("name", header.name());
+            JsonBytes.put(each, "value", header.value());
+            headers.add(each);
+        }
+        return headers;
     }
 }

@@ -85,7 +85,10 @@ final class QueuePreview {
     }
 
     private Map<String, Object> row(Topic topic, BrowsedMessage message, StoredMessage stored) {
-        if (!call.allows(Operation.READ, ResourceType.TOPIC, message.address())) {
+        if (queue.isShared()) {
+            // As for its subscribers, only the rules about topics count.
+            call.require(Operation.READ, ResourceType.TOPIC, message.address());
+        } else if (!call.allows(Operation.READ, ResourceType.TOPIC, message.address())) {
             call.require(Operation.READ, ResourceType.QUEUE, queue.description().name());
         }
         Map<String, Object> row = MessageRoutes.row(topic, message, valueBytes);

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** {@code /queues}: what waits in each and for whom; replaying and purging it. */
@@ -71,6 +70,9 @@ public final class QueueRoutes {
 
     private Object replay(AdminCall call) {
         AdministeredQueue source = queue(call, Operation.READ);
+        if (source.isShared()) {
+            throw AdminCall.invalid("a shared subscription has no dead letters to replay");
+        }
         long limit = call.optionalBody("limit").number("limit", Long.MAX_VALUE);
         if (limit < 1) {
             throw AdminCall.invalid("'limit' is 1 or more; without it, all are replayed");
@@ -89,14 +91,18 @@ public final class QueueRoutes {
 
     /** Needs the right to read, as in AMQP: a consumer could take them all as well. */
     private Object purge(AdminCall call) {
-        Queue queue = queue(call, Operation.READ).queue();
+        AdministeredQueue found = queue(call, Operation.READ);
+        if (found.isShared()) {
+            Right.toEndClients().check(call); // The messages belong to the sessions in the group.
+        }
+        Queue queue = found.queue();
         call.optionalBody();
         return Map.of("purged", queue.purge(Runnable::run).toCompletableFuture().join());
     }
 
     private Object list(AdminCall call) {
         Page<Queue> page = Page.of(call);
-        for (Queue queue : queues.all(call.tenant())) {
+        for (Queue queue : AdministeredQueue.all(queues, call.tenant())) {
             String name = queue.spec().name();
             if (page.wants(name)
                     && page.matches(name)
@@ -108,21 +114,15 @@ public final class QueueRoutes {
     }
 
     private static @Nullable Object row(Queue queue) {
-        try {
-            return row(queue, queue.counts(Runnable::run).toCompletableFuture().join());
-        } catch (CompletionException failed) {
-            if (failed.getCause() instanceof RefusedException refused
-                    && refused.refusal().reason() == Reason.UNKNOWN_RESOURCE) {
-                return null; // deleted meanwhile
-            }
-            throw failed;
-        }
+        QueueCounts counts = AdministeredQueue.counts(queue);
+        return counts == null ? null : row(queue, counts);
     }
 
     private static Map<String, Object> row(Queue queue, QueueCounts counts) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("name", queue.spec().name());
         row.put("durable", queue.spec().durable());
+        row.put("sharedSubscription", AdministeredQueue.isShared(queue.spec().name()));
         row.put("ready", counts.ready());
         row.put("unacknowledged", counts.inFlight());
         row.put("delayed", counts.delayed());

@@ -38,7 +38,7 @@ public final class RequestAudit {
     private static final Set<String> SECRETS =
             Set.of("password", "credential", "signingSecret", "token");
     private static final Set<String> SHOWN_OF_QUERY =
-            Set.of("tenant", "id", "file", "upgrade", "force", "protocol");
+            Set.of("tenant", "id", "file", "upgrade", "force", "protocol", "filter");
     private static final String HIDDEN = "***";
 
     private final AuditFiles files;

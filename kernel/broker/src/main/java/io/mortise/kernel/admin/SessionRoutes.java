@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.session.SessionContents;
 import io.mortise.kernel.session.SessionContents.Unacknowledged;
 import io.mortise.kernel.session.SessionDirectory;
@@ -10,6 +11,8 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Sessions.Will;
+import io.mortise.spi.queue.Queue;
+import io.mortise.spi.queue.QueueCounts;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 import io.netty.buffer.ByteBufUtil;
@@ -26,14 +29,16 @@ public final class SessionRoutes {
     private static final int MOST_IN_FLIGHT_SHOWN = 1_000;
 
     private final SessionDirectory sessions;
+    private final QueueRegistry queues;
 
-    private SessionRoutes(SessionDirectory sessions) {
+    private SessionRoutes(SessionDirectory sessions, QueueRegistry queues) {
+        this.queues = queues;
         this.sessions = sessions;
     }
 
     /** Adds the routes. */
-    public static void add(AdminRouter router, SessionDirectory sessions) {
-        var routes = new SessionRoutes(sessions);
+    public static void add(AdminRouter router, SessionDirectory sessions, QueueRegistry queues) {
+        var routes = new SessionRoutes(sessions, queues);
         router.route("GET", "/sessions", Right.toBroker(Operation.DESCRIBE), routes::list);
         router.route(
                 "GET", "/sessions/{name}", Right.toBroker(Operation.DESCRIBE), routes::details);
@@ -53,7 +58,7 @@ public final class SessionRoutes {
                 "sessions",
                 id -> {
                     SessionState state = sessions.find(call.tenant(), id);
-                    return state == null ? null : row(state, state.subscriptions().size());
+                    return state == null ? null : row(call, state, state.subscriptions().size());
                 });
     }
 
@@ -70,7 +75,7 @@ public final class SessionRoutes {
     private Object details(AdminCall call) {
         SessionState state = existing(call);
         SessionContents contents = sessions.contents(call.tenant(), state.clientId());
-        Map<String, @Nullable Object> row = row(state, state.subscriptions());
+        Map<String, @Nullable Object> row = row(call, state, state.subscriptions());
         row.put("inFlight", contents.inFlight().size());
         row.put(
                 "inFlightMessages",
@@ -118,7 +123,20 @@ public final class SessionRoutes {
         return row;
     }
 
-    private static Map<String, @Nullable Object> row(SessionState state, Object subscriptions) {
+    /** Counts the messages that wait for any member of the session's shared subscriptions. */
+    private long sharedBacklog(AdminCall call, SessionState state) {
+        long ready = 0;
+        for (String filter : state.subscriptions()) {
+            Queue queue =
+                    AdministeredQueue.isShared(filter) ? queues.find(call.tenant(), filter) : null;
+            QueueCounts counts = queue == null ? null : AdministeredQueue.counts(queue);
+            ready += counts == null ? 0 : counts.ready();
+        }
+        return ready;
+    }
+
+    private Map<String, @Nullable Object> row(
+            AdminCall call, SessionState state, Object subscriptions) {
         Map<String, @Nullable Object> row = new LinkedHashMap<>();
         row.put("clientId", state.clientId());
         row.put("user", state.user().isEmpty() ? null : state.user());
@@ -128,6 +146,8 @@ public final class SessionRoutes {
         row.put("subscriptions", subscriptions);
         row.put("inFlight", state.inFlight());
         row.put("behind", state.behind());
+        row.put("behindExact", state.behindIsExact());
+        row.put("sharedBacklog", sharedBacklog(call, state));
         return row;
     }
 }

@@ -13,6 +13,7 @@ import io.mortise.spi.storage.StorageProblem;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,15 +27,26 @@ import java.util.function.Function;
 public final class StorageRoutes {
     private final LogHost logs;
     private final Function<TopicId, String> topicName;
+    private final Disks disks;
 
-    private StorageRoutes(LogHost logs, Function<TopicId, String> topicName) {
+    /** The size of a file system, and the space that the broker can still use. */
+    public record DiskUsage(long totalBytes, long freeBytes) {}
+
+    /** Measures the file systems of the log directories. */
+    public interface Disks {
+        DiskUsage usage(LogDirectory directory) throws IOException;
+    }
+
+    private StorageRoutes(LogHost logs, Function<TopicId, String> topicName, Disks disks) {
+        this.disks = disks;
         this.logs = logs;
         this.topicName = topicName;
     }
 
     /** Adds the routes. */
-    public static void add(AdminRouter router, LogHost logs, Function<TopicId, String> topicName) {
-        var routes = new StorageRoutes(logs, topicName);
+    public static void add(
+            AdminRouter router, LogHost logs, Function<TopicId, String> topicName, Disks disks) {
+        var routes = new StorageRoutes(logs, topicName, disks);
         router.route("GET", "/storage", Right.toBroker(Operation.DESCRIBE), _ -> routes.storage());
         router.route(
                 "POST", "/storage/{engine}/check", Right.toBroker(Operation.ALTER), routes::check);
@@ -57,9 +69,22 @@ public final class StorageRoutes {
             row.put("online", offline == null);
             row.put("reason", offline == null ? null : offline.message());
             row.put("partitions", logs.keptIn(directory).size());
+            DiskUsage usage = offline == null ? usage(directory) : null;
+            row.put("path", directory.path());
+            row.put("full", logs.isFull(directory));
+            row.put("totalBytes", usage == null ? null : usage.totalBytes());
+            row.put("freeBytes", usage == null ? null : usage.freeBytes());
             rows.add(row);
         }
         return rows;
+    }
+
+    private @Nullable DiskUsage usage(LogDirectory directory) {
+        try {
+            return disks.usage(directory);
+        } catch (IOException unknown) {
+            return null;
+        }
     }
 
     private List<Object> engines() {

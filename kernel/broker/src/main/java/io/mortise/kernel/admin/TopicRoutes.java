@@ -22,20 +22,34 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** {@code /topics} and {@code /configs}. */
 public final class TopicRoutes {
     private final BrokerTopics topics;
     private final RunningProtocols protocols;
+    private final Function<Topic, @Nullable String> forceDelete;
 
-    private TopicRoutes(BrokerTopics topics, RunningProtocols protocols) {
+    private TopicRoutes(
+            BrokerTopics topics,
+            RunningProtocols protocols,
+            Function<Topic, @Nullable String> forceDelete) {
         this.topics = topics;
+        this.forceDelete = forceDelete;
         this.protocols = protocols;
     }
 
-    /** Adds the routes. */
-    public static void add(AdminRouter router, BrokerTopics topics, RunningProtocols protocols) {
-        TopicRoutes routes = new TopicRoutes(topics, protocols);
+    /**
+     * Adds the routes.
+     *
+     * @param forceDelete deletes a topic whoever needs it, and returns a warning or null
+     */
+    public static void add(
+            AdminRouter router,
+            BrokerTopics topics,
+            RunningProtocols protocols,
+            Function<Topic, @Nullable String> forceDelete) {
+        TopicRoutes routes = new TopicRoutes(topics, protocols, forceDelete);
         Right describe = Right.to(Operation.DESCRIBE, ResourceType.TOPIC);
         Right delete = Right.to(Operation.DELETE, ResourceType.TOPIC);
         String one = "/topics/{name}";
@@ -99,11 +113,21 @@ public final class TopicRoutes {
     }
 
     private @Nullable Object delete(AdminCall call) {
-        topics.delete(clients(topic(call)).id()).toCompletableFuture().join();
+        BrokerTopic topic = clients(topic(call));
+        if (call.anyQuery().flag("force")) {
+            String warning = forceDelete.apply(topic);
+            return warning == null ? null : Map.of("warning", warning);
+        }
+        topics.deleteIfUnneeded(topic.id()).toCompletableFuture().join();
         return null;
     }
 
     private BrokerTopic topic(AdminCall call) {
+        return topic(topics, call);
+    }
+
+    /** Returns the topic in the request's path. */
+    static BrokerTopic topic(BrokerTopics topics, AdminCall call) {
         String name = call.variable("name");
         BrokerTopic topic = topics.find(call.tenant(), name);
         if (topic == null) {
@@ -182,6 +206,7 @@ public final class TopicRoutes {
                 inForce.put(key.name(), topic.config(key.name()));
             }
             details.put("configsInForce", inForce);
+            details.put("configsReadable", ReadableSettings.of(inForce));
         }
         List<Object> partitions = new ArrayList<>();
         for (int i = 0; i < topic.partitionCount(); i++) {
@@ -189,6 +214,7 @@ public final class TopicRoutes {
         }
         details.put("partitionDetails", partitions);
         details.put("names", names(topic));
+        details.put("hiddenByTransactions", TransactionRoutes.hiddenIn(topic));
         return details;
     }
 

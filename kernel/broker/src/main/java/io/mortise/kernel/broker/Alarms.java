@@ -94,6 +94,11 @@ final class Alarms implements AutoCloseable {
         return alarms;
     }
 
+    /** Returns the tracker that the alarms sample. */
+    OpenTransactions transactions() {
+        return transactions;
+    }
+
     private Stream<String> messages(Kind kind) {
         Stream<String> messages =
                 switch (kind) {
@@ -112,7 +117,7 @@ final class Alarms implements AutoCloseable {
         return logs.damaged().stream()
                 .map(
                         range ->
-                                "topic '%s' partition %d: %s"
+                                "topic '%s' partition %d: %s. Restore them from a backup, or delete the records up to there"
                                         .formatted(
                                                 topicNames.apply(range.log().topicId()),
                                                 range.log().partition(),

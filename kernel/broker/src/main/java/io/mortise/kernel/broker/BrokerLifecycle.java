@@ -8,15 +8,22 @@ import io.mortise.kernel.admin.ClientRoutes;
 import io.mortise.kernel.admin.ClusterRoutes;
 import io.mortise.kernel.admin.ConnectorPluginRoutes;
 import io.mortise.kernel.admin.ConnectorRoutes;
+import io.mortise.kernel.admin.DelayedRoutes;
+import io.mortise.kernel.admin.ExchangeRoutes;
 import io.mortise.kernel.admin.GroupRoutes;
 import io.mortise.kernel.admin.MessageRoutes;
 import io.mortise.kernel.admin.QueueRoutes;
 import io.mortise.kernel.admin.RequestAudit;
+import io.mortise.kernel.admin.RetainedRoutes;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.SecurityRoutes;
 import io.mortise.kernel.admin.SessionRoutes;
 import io.mortise.kernel.admin.StorageRoutes;
+import io.mortise.kernel.admin.TenantRoutes;
+import io.mortise.kernel.admin.TopicConsumerRoutes;
+import io.mortise.kernel.admin.TopicDependents;
 import io.mortise.kernel.admin.TopicRoutes;
+import io.mortise.kernel.admin.TransactionRoutes;
 import io.mortise.kernel.backup.BackupAbout;
 import io.mortise.kernel.backup.BackupSource;
 import io.mortise.kernel.config.BrokerConfig;
@@ -39,6 +46,7 @@ import io.mortise.kernel.metadata.ratis.MetadataCarriers;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.metrics.ProcessMetrics;
 import io.mortise.kernel.partition.LogHost;
+import io.mortise.kernel.partition.OpenTransactions;
 import io.mortise.kernel.plugin.BundleStore;
 import io.mortise.kernel.plugin.ConfiguredNames;
 import io.mortise.kernel.plugin.LifecycleLimits;
@@ -124,6 +132,7 @@ final class BrokerLifecycle implements AutoCloseable {
     private final Readiness readiness;
     private final LogDisks disks;
     private final TopicLogs logs;
+    private final OpenTransactions openTransactions;
     private final PluginEnvironment environment;
     private @Nullable BrokerSecurity security;
     private @Nullable BrokerTopics topics;
@@ -156,7 +165,7 @@ final class BrokerLifecycle implements AutoCloseable {
             this.disks = options.logDisks(files);
             this.logs = openLogs();
             openTopics();
-            openAlarms();
+            this.openTransactions = openAlarms().transactions();
             openSecurity();
             openPluginsThatServe();
         } catch (IOException | RuntimeException | InterruptedException | Error failed) {
@@ -356,12 +365,14 @@ final class BrokerLifecycle implements AutoCloseable {
         }
     }
 
-    private void openAlarms() {
+    private Alarms openAlarms() {
         Duration oldTransaction =
                 Duration.ofSeconds(options.config().monitoring().oldTransactionSeconds());
         var alarms =
-                new Alarms(environment, logs.logs(), plugins, memory, this::topicName, oldTransaction);
+                new Alarms(
+                        environment, logs.logs(), plugins, memory, this::topicName, oldTransaction);
         readiness.alarms(opened(alarms, Alarms::close)::active);
+        return alarms;
     }
 
     private String topicName(TopicId id) {
@@ -480,9 +491,23 @@ final class BrokerLifecycle implements AutoCloseable {
         MessageBrowser browser = opened(new MessageBrowser(services), MessageBrowser::close);
         MessageRoutes.add(admin, served, browser, sessions.publisher(), node.tracing());
         var protocols = new RunningProtocols();
-        TopicRoutes.add(admin, served, protocols);
+        var dependents =
+                new TopicDependents(
+                        queues,
+                        sessions.directory(),
+                        protocols,
+                        scheduler,
+                        readiness::areSessionsReplayed);
+        served.checkDeletionsWith(dependents::requireNone);
+        TopicRoutes.add(admin, served, protocols, topic -> dependents.forceDelete(served, topic));
+        TopicConsumerRoutes.add(admin, served, queues, sessions.directory(), listeners, protocols);
+        TransactionRoutes.add(admin, served, openTransactions, clock);
+        DelayedRoutes.add(admin, served, held.directory());
+        RetainedRoutes.add(admin, sessions.retainedDirectory());
+        ExchangeRoutes.add(admin, protocols);
+        TenantRoutes.add(admin, metadata, protocols);
         ClientRoutes.add(admin, listeners, sessions.directory());
-        SessionRoutes.add(admin, sessions.directory());
+        SessionRoutes.add(admin, sessions.directory(), queues);
         GroupRoutes.add(admin, protocols, served);
         QueueRoutes.add(admin, queues, browser, protocols);
         int loops = options.config().eventLoops();
@@ -584,7 +609,7 @@ final class BrokerLifecycle implements AutoCloseable {
         ConnectorPluginRoutes.add(router, connectors.catalog());
         String carrier = options.config().metadata().carrier().name().toLowerCase(Locale.ROOT);
         ClusterRoutes.add(router, node, metadata, carrier, version());
-        StorageRoutes.add(router, logs.logs(), this::topicName);
+        StorageRoutes.add(router, logs.logs(), this::topicName, disks::usage);
         BackupRoutes.add(router, () -> backupSource(served));
         return router;
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.admin.StorageRoutes;
 import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.Reason;
@@ -62,7 +63,8 @@ final class LogDisks {
 
     /** The data directory, looked at as the others are. */
     LogDirectory primary() {
-        return LogDirectory.primary("data", around.apply(data.root(), data));
+        return LogDirectory.primary(
+                "data", data.root().toString(), around.apply(data.root(), data));
     }
 
     /** Those of {@code logs.directories}. */
@@ -84,6 +86,13 @@ final class LogDisks {
     /** Where a directory lies. */
     Path root(LogDirectory directory) {
         return directory.isPrimary() ? data.root() : others.get(directory.number() - 1);
+    }
+
+    /** Reads the size of the file system of a directory. */
+    StorageRoutes.DiskUsage usage(LogDirectory directory) throws IOException {
+        DiskFileLayer disk = layer(directory);
+        return new StorageRoutes.DiskUsage(
+                disk.totalBytes(), around(directory, disk).usableBytes());
     }
 
     /** The files of an engine; made if absent, but the directory is not. */

@@ -39,6 +39,10 @@ final class Readiness {
         sessionsReplayed = true;
     }
 
+    boolean areSessionsReplayed() {
+        return sessionsReplayed;
+    }
+
     /** Has asked whether anybody with a password could log in. */
     void loginPossible(BooleanSupplier possible) {
         loginPossible = possible;

@@ -15,7 +15,7 @@ tags:
   - {name: messages, description: 'What is in a topic, whichever protocol it came by'}
   - {name: clients, description: 'Connections of every protocol, and MQTT sessions that outlive them'}
   - {name: groups, description: Kafka's and RocketMQ's consumer groups}
-  - {name: queues, description: AMQP's queues and their dead letters}
+  - {name: queues, description: 'AMQP''s queues, exchanges, bindings and policies, and MQTT''s shared subscriptions'}
   - {name: connectors, description: Connectors to other systems}
   - {name: plugins, description: Plugins come and go while the broker runs}
   - {name: access, description: 'Logins, users, rules and the audit log'}
@@ -93,10 +93,64 @@ paths:
       operationId: deleteTopic
       tags: [topics]
       summary: Delete a topic and its messages
-      description: Needs `delete` on the topic.
-      parameters: [{$ref: '#/components/parameters/tenant'}]
+      description: Refused with 409 while queues or persistent sessions have messages pending in it. Needs `delete` on the topic.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {name: force, in: query, schema: {type: boolean, default: false}, description: Delete it even if queues or sessions lose messages}
       responses:
-        '200': {$ref: '#/components/responses/Done'}
+        '200':
+          description: Deleted
+          content: {application/json: {schema: {type: object, properties: {warning: {type: string, description: The queues and sessions that lost messages}}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /topics/{name}/consumers:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: listTopicConsumers
+      tags: [topics]
+      summary: List the groups, queues and MQTT subscribers that read a topic
+      description: Needs `describe` on the topic. Subscribers and sessions need `describe` on the cluster resource `broker`.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [consumers, next, waitingSessions]
+                properties:
+                  consumers: {type: array, items: {$ref: '#/components/schemas/TopicConsumer'}}
+                  next: {$ref: '#/components/schemas/Next'}
+                  waitingSessions: {type: array, items: {type: string}, description: 'On the first page, up to 100 persistent sessions with messages pending in the topic'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /transactions:
+    get:
+      operationId: listTransactions
+      tags: [topics]
+      summary: List the open transactions of each partition
+      description: Lists those in topics that the caller may describe. `search` looks at the topic.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [transactions, next]
+                properties:
+                  transactions: {type: array, items: {$ref: '#/components/schemas/Transaction'}}
+                  next: {$ref: '#/components/schemas/Next'}
         default: {$ref: '#/components/responses/Refused'}
 
   /configs:
@@ -202,6 +256,165 @@ paths:
                         topic: {type: string}
                         partition: {type: integer}
                         offset: {type: integer, format: int64, description: '-1 for a topic that begins with $, which is not stored'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /retained:
+    get:
+      operationId: listRetained
+      tags: [messages]
+      summary: List retained messages without their values
+      description: Lists those whose MQTT topic the caller may read. A page may have fewer rows than `limit` although more follow.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: Rows of a page}
+        - {$ref: '#/components/parameters/after'}
+        - {name: filter, in: query, schema: {type: string}, description: 'An MQTT topic filter; `#` if absent'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [retained, next]
+                properties:
+                  retained: {type: array, items: {$ref: '#/components/schemas/Retained'}}
+                  next: {$ref: '#/components/schemas/Next'}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: deleteRetained
+      tags: [messages]
+      summary: Delete the retained messages that match a filter
+      description: Deletes those whose MQTT topic the caller may write to. Subscribers are not notified.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {name: filter, in: query, required: true, schema: {type: string}, description: 'An MQTT topic, or a filter with + and #'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [deleted]
+                properties:
+                  deleted: {type: integer, format: int64}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /retained/{name}:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: getRetained
+      tags: [messages]
+      summary: Show the retained message of an MQTT topic
+      description: Needs `read` on the MQTT topic.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [topic, timestamp, qos, valueBytes, expires, headers]
+                properties:
+                  topic: {type: string, description: 'Its MQTT topic'}
+                  timestamp: {type: integer, format: int64, description: Milliseconds since 1970}
+                  qos: {type: integer}
+                  valueBytes: {type: integer}
+                  expires: {type: [integer, 'null'], format: int64, description: 'Milliseconds since 1970; null for never'}
+                  value: {type: [string, 'null']}
+                  valueBase64: {type: string, contentEncoding: base64, description: 'Instead of `value`, if it is not UTF-8'}
+                  headers: {type: array, items: {$ref: '#/components/schemas/Header'}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /delayed:
+    get:
+      operationId: listDelayedTopics
+      tags: [messages]
+      summary: List the topics that have delayed messages
+      description: Lists those that the caller may describe.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [delayed, next]
+                properties:
+                  delayed: {type: array, items: {$ref: '#/components/schemas/DelayedTopic'}}
+                  next: {$ref: '#/components/schemas/Next'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /delayed/{name}:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    get:
+      operationId: listDelayedMessages
+      tags: [messages]
+      summary: List a topic's delayed messages by due time
+      description: A page ends after about 8 MB. Needs `read` on the topic.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: Rows of a page}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/valueBytes'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [messages, next]
+                properties:
+                  messages: {type: array, items: {$ref: '#/components/schemas/DelayedMessage'}}
+                  next: {$ref: '#/components/schemas/Next'}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: cancelDelayedMessages
+      tags: [messages]
+      summary: Discard all delayed messages of a topic
+      description: Needs `delete` on the topic.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [cancelled]
+                properties:
+                  cancelled: {type: integer, format: int64}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /delayed/{name}/{id}:
+    parameters: [{$ref: '#/components/parameters/name'}, {$ref: '#/components/parameters/id'}]
+    delete:
+      operationId: cancelDelayedMessage
+      tags: [messages]
+      summary: Discard one delayed message
+      description: Needs `delete` on the topic.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [cancelled]
+                properties:
+                  cancelled: {type: integer, format: int64}
         default: {$ref: '#/components/responses/Refused'}
 
   /clients:
@@ -395,7 +608,16 @@ paths:
                     properties:
                       members:
                         type: array
-                        items: {type: object, required: [name, address], properties: {name: {type: string}, address: {type: string}}}
+                        items:
+                          type: object
+                          required: [name, address, assignments]
+                          properties:
+                            name: {type: string}
+                            address: {type: string}
+                            assignments:
+                              type: array
+                              description: Empty for RocketMQ, whose clients assign the partitions themselves
+                              items: {type: object, required: [topic, partition], properties: {topic: {type: string}, partition: {type: integer}}}
                       positions:
                         type: array
                         items:
@@ -513,7 +735,7 @@ paths:
       operationId: peekQueue
       tags: [queues]
       summary: Look at the first ready messages
-      description: Takes none and counts as no delivery. Ends after 8 MB of values. Needs `read` on the queue, or `describe` on it and `read` on the topics of the messages.
+      description: Takes none and counts as no delivery. Ends after 8 MB of values. Needs `read` on the queue, or `describe` on it and `read` on the topics of the messages. A shared subscription always needs the latter.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -583,12 +805,86 @@ paths:
       operationId: purgeQueue
       tags: [queues]
       summary: Drop the ready messages
-      description: Needs `read` on the queue.
+      description: Needs `read` on the queue; for a shared subscription also `delete` on the cluster resource `clients`.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       responses:
         '200':
           description: OK
           content: {application/json: {schema: {type: object, required: [purged], properties: {purged: {type: integer, format: int64}}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /exchanges:
+    get:
+      operationId: listExchanges
+      tags: [queues]
+      summary: List AMQP's exchanges
+      description: The default exchange is listed as `amq.default`.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [exchanges, next]
+                properties:
+                  exchanges: {type: array, items: {$ref: '#/components/schemas/Exchange'}}
+                  next: {$ref: '#/components/schemas/Next'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /bindings:
+    get:
+      operationId: listBindings
+      tags: [queues]
+      summary: List AMQP's bindings
+      description: Lists those of which the caller may describe both ends. `search` looks at both ends and at the routing key.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+        - {name: exchange, in: query, schema: {type: string}, description: 'Only those from this exchange'}
+        - {name: queue, in: query, schema: {type: string}, description: 'Only those to this queue'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [bindings, next]
+                properties:
+                  bindings: {type: array, items: {$ref: '#/components/schemas/Binding'}}
+                  next: {$ref: '#/components/schemas/Next'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /policies:
+    get:
+      operationId: listPolicies
+      tags: [queues]
+      summary: List AMQP's policies and operator policies
+      description: Needs `describe` on the cluster resource `broker`.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [policies, next]
+                properties:
+                  policies: {type: array, items: {$ref: '#/components/schemas/Policy'}}
+                  next: {$ref: '#/components/schemas/Next'}
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors:
@@ -1240,11 +1536,36 @@ paths:
                   connectors: {type: integer}
         default: {$ref: '#/components/responses/Refused'}
 
+  /tenants:
+    get:
+      operationId: listTenants
+      tags: [broker]
+      summary: List the tenants that have a topic, a user, a rule or a virtual host
+      description: Needs `describe` on the cluster resource `broker`.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [tenants, next]
+                properties:
+                  tenants: {type: array, items: {$ref: '#/components/schemas/Tenant'}}
+                  next: {$ref: '#/components/schemas/Next'}
+        default: {$ref: '#/components/responses/Refused'}
+
   /health:
     get:
       operationId: getHealth
       tags: [broker]
       summary: Say whether it serves
+      description: The alarms name topics, directories and causes only for callers with `describe` on the cluster resource `broker`.
       responses:
         '200':
           description: OK
@@ -1325,12 +1646,16 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [directory, id, online, reason, partitions]
+                      required: [directory, id, online, reason, partitions, path, full, totalBytes, freeBytes]
                       properties:
                         directory: {type: string}
                         id: {type: [string, 'null']}
                         online: {type: boolean}
                         reason: {type: [string, 'null'], description: Why it is offline}
+                        path: {type: string}
+                        full: {type: boolean, description: 'Whether its partitions refuse publishers for lack of space'}
+                        totalBytes: {type: [integer, 'null'], format: int64, description: 'Of its file system'}
+                        freeBytes: {type: [integer, 'null'], format: int64}
                         partitions: {type: integer}
         default: {$ref: '#/components/responses/Refused'}
 
@@ -1488,9 +1813,11 @@ components:
       allOf:
         - {$ref: '#/components/schemas/Topic'}
         - type: object
-          required: [partitionDetails, names]
+          required: [partitionDetails, names, hiddenByTransactions]
           properties:
             configsInForce: {$ref: '#/components/schemas/Texts'}
+            configsReadable: {$ref: '#/components/schemas/Texts', description: 'Durations and sizes in force, for people: `7 d`, `about 1 MiB`, `unlimited`'}
+            hiddenByTransactions: {type: integer, format: int64, description: Offsets that readers of committed records cannot see yet}
             partitionDetails: {type: array, items: {$ref: '#/components/schemas/Partition'}}
             names:
               type: object
@@ -1589,7 +1916,7 @@ components:
         delaySeconds: {type: integer, format: int64}
     Session:
       type: object
-      required: [clientId, user, connected, disconnectedSince, expirySeconds, inFlight, behind]
+      required: [clientId, user, connected, disconnectedSince, expirySeconds, inFlight, behind, behindExact, sharedBacklog]
       properties:
         clientId: {type: string}
         user: {type: [string, 'null'], description: 'Null: anonymous'}
@@ -1597,7 +1924,9 @@ components:
         disconnectedSince: {type: [integer, 'null'], format: int64, description: Milliseconds since 1970}
         expirySeconds: {type: [integer, 'null'], format: int64, description: 'Null: kept for ever'}
         inFlight: {type: integer, description: Sent and not acknowledged}
-        behind: {type: integer, format: int64, description: Records of its topics that it has yet to look at}
+        behind: {type: integer, format: int64, description: Messages that wait for it}
+        behindExact: {type: boolean, description: False if `behind` is a lower bound}
+        sharedBacklog: {type: integer, format: int64, description: Messages that wait for any member of its shared subscriptions}
     Group:
       type: object
       required: [name, protocol, state, lag]
@@ -1608,10 +1937,11 @@ components:
         lag: {type: integer, format: int64, description: Over the partitions where it has a position}
     Queue:
       type: object
-      required: [name, durable, ready, unacknowledged, delayed, dead, consumers, oldest]
+      required: [name, durable, sharedSubscription, ready, unacknowledged, delayed, dead, consumers, oldest]
       properties:
         name: {type: string}
         durable: {type: boolean}
+        sharedSubscription: {type: boolean, description: 'True for an MQTT shared subscription, whose name is its filter'}
         ready: {type: integer, format: int64}
         unacknowledged: {type: integer, format: int64}
         delayed: {type: integer, format: int64}
@@ -1621,6 +1951,94 @@ components:
           type: integer
           format: int64
           description: When the first ready message was published, -1 for none; milliseconds since 1970
+    TopicConsumer:
+      type: object
+      required: [kind, name, protocol, id, consumers, backlog]
+      properties:
+        kind: {type: string, enum: [group, queue, subscriber]}
+        name: {type: string}
+        protocol: {type: [string, 'null']}
+        id: {type: [string, 'null'], description: 'Of a subscriber''s connection'}
+        consumers: {type: integer, description: 'Connected members or consumers'}
+        backlog: {type: [integer, 'null'], format: int64, description: 'Messages of this topic that it has not finished; null if unknown'}
+    Transaction:
+      type: object
+      required: [topic, partition, producerId, producerEpoch, firstOffset, hidden, lastWrite, openSeconds]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        producerId: {type: integer, format: int64}
+        producerEpoch: {type: integer}
+        firstOffset: {type: integer, format: int64}
+        hidden: {type: integer, format: int64, description: 'Offsets from its first to the end of the partition'}
+        lastWrite: {type: integer, format: int64, description: 'Milliseconds since 1970'}
+        openSeconds: {type: [integer, 'null'], format: int64, description: 'Known for the oldest transaction of a partition only; begins anew at a restart'}
+    Retained:
+      type: object
+      required: [topic, timestamp, qos, valueBytes, expires]
+      properties:
+        topic: {type: string, description: 'Its MQTT topic'}
+        timestamp: {type: integer, format: int64, description: Milliseconds since 1970}
+        qos: {type: integer}
+        valueBytes: {type: integer}
+        expires: {type: [integer, 'null'], format: int64, description: 'Milliseconds since 1970; null for never'}
+    DelayedTopic:
+      type: object
+      required: [topic, delayed, undecided, nextDue]
+      properties:
+        topic: {type: string}
+        delayed: {type: integer, format: int64}
+        undecided: {type: integer, format: int64, description: 'Messages that wait for the outcome of a RocketMQ transaction'}
+        nextDue: {type: [integer, 'null'], format: int64, description: 'Milliseconds since 1970'}
+    DelayedMessage:
+      type: object
+      required: [id, partition, due]
+      properties:
+        id: {type: integer, format: int64}
+        partition: {type: integer}
+        due: {type: integer, format: int64, description: 'Milliseconds since 1970'}
+        key: {type: [string, 'null']}
+        keyBase64: {type: string, contentEncoding: base64, description: 'Instead of `key`, if it is not UTF-8'}
+        value: {type: [string, 'null']}
+        valueBase64: {type: string, contentEncoding: base64, description: 'Instead of `value`, if it is not UTF-8'}
+        valueBytes: {type: integer, description: 'Length before it was cut. Absent, like key and value, if the message is damaged or the caller may not read its MQTT topic'}
+    Exchange:
+      type: object
+      required: [name, type, durable, autoDelete, internal, arguments, policy]
+      properties:
+        name: {type: string}
+        type: {type: string}
+        durable: {type: boolean}
+        autoDelete: {type: boolean}
+        internal: {type: boolean}
+        arguments: {$ref: '#/components/schemas/Texts'}
+        policy: {type: [string, 'null']}
+    Binding:
+      type: object
+      required: [source, destination, toQueue, routingKey, arguments]
+      properties:
+        source: {type: string}
+        destination: {type: string}
+        toQueue: {type: boolean, description: 'False if the destination is an exchange'}
+        routingKey: {type: string}
+        arguments: {$ref: '#/components/schemas/Texts'}
+    Policy:
+      type: object
+      required: [name, operator, pattern, applyTo, priority, definition]
+      properties:
+        name: {type: string}
+        operator: {type: boolean}
+        pattern: {type: string}
+        applyTo: {type: string}
+        priority: {type: integer, format: int64}
+        definition: {$ref: '#/components/schemas/Texts'}
+    Tenant:
+      type: object
+      required: [name, topics, users]
+      properties:
+        name: {type: string}
+        topics: {type: integer, description: 'Without internal topics'}
+        users: {type: integer}
     Rule:
       type: object
       required: [id, effect, principal, host, resource, patternType, pattern, operation]

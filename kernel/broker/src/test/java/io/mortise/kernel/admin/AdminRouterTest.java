@@ -139,7 +139,7 @@ final class AdminRouterTest {
                         security,
                         () -> new Health(true, false, List.of("kafka")),
                         () -> "metrics");
-        TopicRoutes.add(router, topics, new RunningProtocols());
+        TopicRoutes.add(router, topics, new RunningProtocols(), _ -> null);
         var rules = new AccessRules(metadata);
         var warnings = new UsersFileWarnings(() -> null, UsersFileMode.ADDITIVE, rules);
         SecurityRoutes.add(router, new MetadataUsers(metadata), rules, security, warnings);

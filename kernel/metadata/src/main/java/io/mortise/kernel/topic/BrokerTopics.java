@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** The topics of this broker: objects that follow the metadata, and the commands that change it. */
@@ -60,6 +61,8 @@ public final class BrokerTopics implements Topics, AutoCloseable {
     private final Map<TopicId, BrokerTopic> byId = new ConcurrentHashMap<>();
     private final Map<Key, CompletableFuture<Topic>> creating = new ConcurrentHashMap<>();
     private final Registration following;
+    private volatile Function<Topic, CompletionStage<Void>> deletionCheck =
+            _ -> CompletableFuture.completedFuture(null);
 
     /**
      * Follows {@code metadata} from now on; {@code host} is told at once of every partition that
@@ -175,6 +178,17 @@ public final class BrokerTopics implements Topics, AutoCloseable {
         return metadata.change(image -> decisions.delete(image, id)).thenAccept(_ -> {});
     }
 
+    /** Sets the check of {@link #deleteIfUnneeded}, whose stage fails if the topic is needed. */
+    public void checkDeletionsWith(Function<Topic, CompletionStage<Void>> check) {
+        deletionCheck = check;
+    }
+
+    @Override
+    public CompletionStage<Void> deleteIfUnneeded(TopicId id) {
+        BrokerTopic topic = byId.get(id);
+        return topic == null ? delete(id) : deletionCheck.apply(topic).thenCompose(_ -> delete(id));
+    }
+
     @Override
     public CompletionStage<Void> addPartitions(TopicId id, int total) {
         return opened(image -> decisions.addPartitions(image, id, total)).thenAccept(_ -> {});
@@ -216,7 +230,8 @@ public final class BrokerTopics implements Topics, AutoCloseable {
         if (topic == null) {
             return CompletableFuture.failedFuture(
                     new RefusedException(
-                            Reason.UNKNOWN_TOPIC, "topic " + id + " was deleted meanwhile"));
+                            Reason.UNKNOWN_TOPIC,
+                            "the topic was deleted meanwhile. Create it again"));
         }
         return topic.opened().thenApply(_ -> topic);
     }

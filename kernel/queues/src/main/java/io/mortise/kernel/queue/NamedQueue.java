@@ -8,6 +8,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueConsumer;
@@ -212,6 +213,31 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                 reply ->
                         reader.upToDate(
                                 () -> complete(reply, new WaitingMessages(this, reader), null)));
+    }
+
+    /** Returns the number of its ready, unacknowledged, delayed and dead messages in a topic. */
+    public CompletionStage<Long> pendingIn(Topic topic, Executor executor) {
+        return ask(
+                executor,
+                reply -> {
+                    Runnable count = () -> complete(reply, pendingIn(topic), null);
+                    if (reader.filters().mayMatchIn(topic)) {
+                        reader.upToDate(count);
+                    } else {
+                        count.run();
+                    }
+                });
+    }
+
+    private long pendingIn(Topic topic) {
+        long pending = 0;
+        for (Backlog backlog : reader.backlogs().busy()) {
+            if (backlog.key().topic().equals(topic.id())) {
+                DeadLetters dead = backlog.deadLetters();
+                pending += backlog.active().size() + (dead == null ? 0 : dead.size());
+            }
+        }
+        return pending;
     }
 
     @Override

@@ -136,7 +136,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
     }
 
     private FullHttpResponse health(String path) {
-        Administration.Health health = administration.health();
+        Administration.Health health = administration.publicHealth();
         boolean good = path.endsWith("live") ? health.live() : health.ready();
         StringBuilder body = new StringBuilder("{\"status\":");
         body.append(Responses.quoted(good ? "UP" : "DOWN")).append(",\"waitingFor\":[");

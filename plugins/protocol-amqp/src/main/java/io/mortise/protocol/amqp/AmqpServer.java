@@ -7,6 +7,7 @@ import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.handler.AmqpChannelHandler;
 import io.mortise.protocol.amqp.handler.LoopHandlers;
+import io.mortise.protocol.amqp.host.AdministeredExchanges;
 import io.mortise.protocol.amqp.host.AdministeredQueues;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
@@ -28,6 +29,7 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.ProtocolExchanges;
 import io.mortise.spi.protocol.ProtocolQueues;
 import io.mortise.spi.protocol.TopicNaming;
 import io.netty.channel.EventLoop;
@@ -35,11 +37,13 @@ import io.netty.channel.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The started plugin: takes connections, one set of handlers for each event loop. */
-final class AmqpServer implements Protocol, ProtocolQueues, TopicNaming {
+final class AmqpServer implements Protocol, ProtocolQueues, ProtocolExchanges, TopicNaming {
     private final ProtocolContext context;
     private final AmqpSettings settings;
     private final Counters counters;
@@ -47,6 +51,7 @@ final class AmqpServer implements Protocol, ProtocolQueues, TopicNaming {
     private final Traffic traffic = new Traffic();
     private final VirtualHosts hosts;
     private final AdministeredQueues queues;
+    private final AdministeredExchanges exchanges;
     private final Registration gauge;
     private final Registration revocations;
     private final DiskAlarm alarm;
@@ -63,6 +68,7 @@ final class AmqpServer implements Protocol, ProtocolQueues, TopicNaming {
         this.usage = new Usage(settings, new Limits(context.definitions()));
         this.hosts = new VirtualHosts(context, traffic);
         this.queues = new AdministeredQueues(hosts);
+        this.exchanges = new AdministeredExchanges(hosts);
         this.gauge =
                 context.metrics()
                         .gauge("mortise_amqp_connections", "Open connections", loops::connections);
@@ -113,6 +119,31 @@ final class AmqpServer implements Protocol, ProtocolQueues, TopicNaming {
     @Override
     public CompletionStage<Void> replay(TenantId tenant, StoredMessage message) {
         return queues.replay(tenant, message);
+    }
+
+    @Override
+    public @Nullable String topicOfQueue(TenantId tenant, String queue) {
+        return queues.topicOfQueue(tenant, queue);
+    }
+
+    @Override
+    public Collection<TenantId> declaredTenants() {
+        return exchanges.declaredTenants();
+    }
+
+    @Override
+    public Stream<ExchangeInfo> exchanges(TenantId tenant) {
+        return exchanges.exchanges(tenant);
+    }
+
+    @Override
+    public Stream<BindingInfo> bindings(TenantId tenant) {
+        return exchanges.bindings(tenant);
+    }
+
+    @Override
+    public Stream<PolicyInfo> policies(TenantId tenant) {
+        return exchanges.policies(tenant);
     }
 
     @Override

@@ -60,6 +60,12 @@ public final class AdministeredQueues implements ProtocolQueues {
     }
 
     @Override
+    public @Nullable String topicOfQueue(TenantId tenant, String name) {
+        DeclaredQueue queue = hosts.of(tenant).queue(DeclaredQueue.clientsName(name));
+        return queue != null && queue.isStream() ? Addresses.topicOfStream(queue.name()) : null;
+    }
+
+    @Override
     public @Nullable Death deathOf(StoredMessage message) {
         ReplayedLetter letter = ReplayedLetter.of(message);
         return letter == null ? null : letter.death();

@@ -70,6 +70,11 @@ public final class VirtualHosts implements AutoCloseable {
         return host;
     }
 
+    /** Returns the virtual host of a tenant if it is declared or in use, otherwise null. */
+    @Nullable VirtualHost find(TenantId tenant) {
+        return exists(tenant) ? of(tenant) : hosts.get(tenant);
+    }
+
     /** What is kept for all of them together. */
     public GlobalParameters parameters() {
         return parameters;

@@ -90,7 +90,12 @@ public final class GroupListing implements ConsumerGroups {
                             }
                             var members =
                                     group.members().stream()
-                                            .map(it -> member(it.clientId(), it.clientHost()))
+                                            .map(
+                                                    it ->
+                                                            member(
+                                                                    it.clientId(),
+                                                                    it.clientHost(),
+                                                                    MemberAssignments.of(it)))
                                             .toList();
                             return groups.offsets(client(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS), all)
                                     .thenApply(
@@ -134,7 +139,12 @@ public final class GroupListing implements ConsumerGroups {
             return new Described(
                     modern.groupState(),
                     modern.members().stream()
-                            .map(it -> member(it.clientId(), it.clientHost()))
+                            .map(
+                                    it ->
+                                            member(
+                                                    it.clientId(),
+                                                    it.clientHost(),
+                                                    MemberAssignments.of(it)))
                             .toList());
         }
         boolean known =
@@ -143,7 +153,12 @@ public final class GroupListing implements ConsumerGroups {
                 ? new Described(
                         classic.groupState(),
                         classic.members().stream()
-                                .map(it -> member(it.clientId(), it.clientHost()))
+                                .map(
+                                        it ->
+                                                member(
+                                                        it.clientId(),
+                                                        it.clientHost(),
+                                                        MemberAssignments.of(classic, it)))
                                 .toList())
                 : null;
     }
@@ -154,14 +169,19 @@ public final class GroupListing implements ConsumerGroups {
                 ? new Described(
                         streams.groupState(),
                         streams.members().stream()
-                                .map(it -> member(it.clientId(), it.clientHost()))
+                                .map(
+                                        it ->
+                                                member(
+                                                        it.clientId(),
+                                                        it.clientHost(),
+                                                        MemberAssignments.of(streams, it)))
                                 .toList())
                 : null;
     }
 
     /** Kafka writes hosts as {@code /127.0.0.1}. */
-    private static Member member(String clientId, String host) {
-        return new Member(clientId, host.startsWith("/") ? host.substring(1) : host);
+    private static Member member(String clientId, String host, List<Assignment> assignments) {
+        return new Member(clientId, host.startsWith("/") ? host.substring(1) : host, assignments);
     }
 
     private static List<Position> positions(OffsetFetchResponseGroup found) {

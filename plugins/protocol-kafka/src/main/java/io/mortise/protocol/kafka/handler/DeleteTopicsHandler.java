@@ -64,7 +64,7 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
         }
         result.setName(topic.name()).setTopicId(TopicIds.kafka(topic.id()));
         completions.add(
-                services.topics().delete(topic.id()),
+                services.topics().deleteIfUnneeded(topic.id()),
                 (failed, message) -> result.setErrorCode(failed.code()).setErrorMessage(message));
     }
 

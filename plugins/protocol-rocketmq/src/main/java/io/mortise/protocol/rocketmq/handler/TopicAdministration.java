@@ -173,7 +173,7 @@ final class TopicAdministration {
                 () ->
                         services.broker()
                                 .topics()
-                                .delete(
+                                .deleteIfUnneeded(
                                         catalog.require(request.caller(), Operation.DELETE, name)
                                                 .id()));
     }

@@ -1,0 +1,44 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.admin;
+
+import io.mortise.spi.admin.Administration.Alarm;
+import io.mortise.spi.admin.Administration.Health;
+
+import java.util.List;
+
+/** Removes from the alarms what only operators may know: topics, directories and causes. */
+final class PublicHealth {
+    private PublicHealth() {}
+
+    static Health of(Health health) {
+        List<Alarm> alarms =
+                health.alarms().stream()
+                        .map(it -> new Alarm(it.name(), message(it)))
+                        .distinct()
+                        .toList();
+        return new Health(
+                health.live(),
+                health.ready(),
+                health.waitingFor(),
+                alarms.stream().map(Alarm::message).toList(),
+                alarms);
+    }
+
+    private static String message(Alarm alarm) {
+        return switch (alarm.name()) {
+            case "memory-pressure", "plugin-failed" -> alarm.message();
+            case "disk-full" -> summary("a disk is full");
+            case "write-failed" -> summary("a write to a disk has failed");
+            case "directory-offline" -> summary("a log directory is out of service");
+            case "data-damaged" -> summary("stored data is damaged");
+            case "old-transaction" -> summary("a transaction has been open for a long time");
+            default -> summary("the alarm " + alarm.name() + " is active");
+        };
+    }
+
+    private static String summary(String condition) {
+        return condition + ". 'mortise status' shows the details";
+    }
+}

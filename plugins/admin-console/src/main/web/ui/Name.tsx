@@ -1,0 +1,29 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { href } from "../route";
+import { Text } from "./Text";
+
+/** A name that somebody else chose, as a link to its page in a section. */
+export function NameLink({ section, name }: { section: string; name: string }) {
+  return (
+    <a href={href(section, name)}>
+      <Text value={name} most={200} />
+    </a>
+  );
+}
+
+/** Arguments or settings, one in each line. */
+export function NamedValues({ of }: { of: Record<string, string> }) {
+  const entries = Object.entries(of);
+  if (!entries.length) return <span class="absent">–</span>;
+  return (
+    <>
+      {entries.map(([name, value]) => (
+        <div>
+          <Text value={name} most={100} />: <Text value={value} most={200} />
+        </div>
+      ))}
+    </>
+  );
+}

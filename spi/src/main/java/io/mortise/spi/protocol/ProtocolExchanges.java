@@ -1,0 +1,89 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.spi.protocol;
+
+import io.mortise.spi.TenantId;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ConsumerType;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Implemented by a {@link Protocol} that routes messages through exchanges, so that the
+ * administration can list them. The caller checks the access rules. Any thread; nothing here
+ * blocks. The streams have no defined order.
+ */
+@ConsumerType
+public interface ProtocolExchanges {
+    /**
+     * Returns the tenants that were declared through the protocol, such as AMQP's virtual hosts.
+     */
+    Collection<TenantId> declaredTenants();
+
+    /** Returns the exchanges of a tenant. */
+    Stream<ExchangeInfo> exchanges(TenantId tenant);
+
+    /** Returns the bindings of a tenant, without the implicit ones of the default exchange. */
+    Stream<BindingInfo> bindings(TenantId tenant);
+
+    /** Returns the policies of a tenant. */
+    Stream<PolicyInfo> policies(TenantId tenant);
+
+    /**
+     * An exchange.
+     *
+     * @param name as the access rules call it; never empty
+     * @param policy the name of the policy that applies, or null
+     */
+    record ExchangeInfo(
+            String name,
+            String type,
+            boolean durable,
+            boolean autoDelete,
+            boolean internal,
+            Map<String, String> arguments,
+            @Nullable String policy) {
+        public ExchangeInfo {
+            arguments = Collections.unmodifiableMap(new TreeMap<>(arguments));
+        }
+    }
+
+    /**
+     * A binding from the exchange {@code source}.
+     *
+     * @param toQueue true if the destination is a queue, false if it is an exchange
+     */
+    record BindingInfo(
+            String source,
+            String destination,
+            boolean toQueue,
+            String routingKey,
+            Map<String, String> arguments) {
+        public BindingInfo {
+            arguments = Collections.unmodifiableMap(new TreeMap<>(arguments));
+        }
+    }
+
+    /**
+     * Settings for all queues or exchanges whose names match a regular expression.
+     *
+     * @param operator true for an operator policy, which sets limits that users cannot raise
+     */
+    record PolicyInfo(
+            String name,
+            boolean operator,
+            String pattern,
+            String applyTo,
+            long priority,
+            Map<String, String> definition) {
+        public PolicyInfo {
+            definition = Collections.unmodifiableMap(new TreeMap<>(definition));
+        }
+    }
+}

@@ -1,0 +1,126 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Disks and alarms, retained and delayed messages, routing, transactions and tenants.
+
+import {
+  accessible,
+  closeDialog,
+  dialog,
+  fill,
+  follow,
+  gone,
+  main,
+  open,
+  page,
+  press,
+  refused,
+  row,
+  see,
+  submit,
+  told,
+} from "./browser.mjs";
+import { asText } from "./hostile.mjs";
+
+const screenshot = (name) => page.screenshot({ path: `console-${name}.png` });
+
+export async function anOpenTransaction() {
+  await open("topics/ledger");
+  await see("An open transaction hides 1 message");
+  await screenshot("hidden");
+  await follow("Show the transactions");
+  await row("ledger").waitFor();
+  await accessible();
+  await open("overview");
+  await see(/old-transaction: .* in topic 'ledger'/);
+  await see("degraded");
+  await follow("Disks and alarms");
+  await see("old-transaction", row("ledger"));
+  await see("in service");
+  await screenshot("storage");
+}
+
+export async function routing(name) {
+  await open("exchanges");
+  await asText(name);
+  await screenshot("exchanges");
+  await row("onerror").getByRole("link").click();
+  await see("Bindings of the exchange");
+  await asText(name, row("routed"));
+  await follow("routed");
+  await see("Definition");
+  await open("policies");
+  await see("No policies");
+}
+
+export async function consumersAndForcedDeletion() {
+  await open("topics/needed/consumers");
+  await see("queue", row("routed"));
+  await screenshot("consumers");
+  await refused(async () => {
+    await press("Delete");
+    await press("Delete topic", dialog);
+    await see("queue 'routed' (1 pending)", dialog);
+  });
+  await screenshot("needed");
+  await submit("Delete anyway", "Deleted topic needed");
+}
+
+export async function assignments() {
+  await open("groups/assigned");
+  await see("numbers: 0", row("assigned-1"));
+}
+
+export async function retainedMessages(level) {
+  await open("retained");
+  await fill({ "Topic filter, such as plant/#": "kept/#" }, main);
+  await gone(row("greetings"));
+  await asText(`kept/${level}`);
+  await screenshot("retained");
+  await row("onerror").getByRole("button").click();
+  await asText(level, dialog.locator(".payload"));
+  await accessible();
+  await closeDialog();
+  await press("Delete by filter");
+  await submit("Delete", "Deleted 2 retained messages");
+  await see("Nothing matches");
+}
+
+export async function delayedMessages(name) {
+  await open("delayed");
+  await follow("later");
+  await asText(name);
+  await accessible();
+  await screenshot("delayed");
+  await row("onerror").getByRole("button").click();
+  await submit("Discard message", "Discarded 1 delayed message");
+  await gone(row("onerror"));
+  await press("Discard all");
+  await submit("Discard all", "Discarded 1 delayed message");
+  await see("No message is delayed");
+}
+
+export async function tenants() {
+  await open("tenants");
+  await press("Show acme");
+  await told("Showing tenant acme");
+  await see("shown", row("acme"));
+  await press("Show default");
+  await told("Showing tenant default");
+}
+
+export async function theUsersFileUndoesADeletion(user) {
+  await open("users");
+  await press("Create user");
+  await fill({ Name: user, Password: "a password" });
+  await submit("Create", `Created user ${user}`);
+  await press(`Delete ${user}`);
+  await submit("Delete user", `But users.yaml has the user '${user}'`);
+  await open("rules");
+  await press("Add rule");
+  await fill({ User: user, Operation: "write", Pattern: "filed" });
+  await submit("Add", "Added the rule");
+  await fill({ "Search rules": "filed" }, main);
+  await press("Delete", row("filed"));
+  await submit("Delete rule", "But users.yaml has this rule");
+}

@@ -178,6 +178,7 @@ public final class GroupRoutes {
             }
             long end = end(topics, tenant, position);
             long behind = Math.max(0, end - position.offset());
+            behind = Math.max(0, behind - position.confirmedBeyond());
             lag += behind;
             Map<String, Object> each = new LinkedHashMap<>();
             each.put("topic", position.topic());

@@ -147,7 +147,9 @@ public final class TopicConsumerRoutes {
                         it ->
                                 Math.max(
                                         0,
-                                        GroupRoutes.end(topics, topic.tenant(), it) - it.offset()))
+                                        GroupRoutes.end(topics, topic.tenant(), it)
+                                                - it.offset()
+                                                - it.confirmedBeyond()))
                 .sum();
     }
 

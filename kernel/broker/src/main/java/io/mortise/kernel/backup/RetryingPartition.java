@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.backup;
 
+import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -67,20 +68,20 @@ final class RetryingPartition {
     @Nullable Read read(long offset, long end, int maxBytes) throws IOException {
         while (true) {
             var answer = new CompletableFuture<FetchedBatches>();
-            led().read(
-                            offset,
-                            maxBytes,
-                            Visibility.COMMITTED,
-                            Runnable::run,
-                            (batches, refusal) -> {
-                                if (batches == null || refusal != null) {
-                                    answer.completeExceptionally(
-                                            new RefusedException(
-                                                    refusal == null ? unknown() : refusal));
-                                } else {
-                                    answer.complete(batches);
-                                }
-                            });
+            UnwatchedReads.read(
+                    led(),
+                    offset,
+                    maxBytes,
+                    Visibility.COMMITTED,
+                    Runnable::run,
+                    (batches, refusal) -> {
+                        if (batches == null || refusal != null) {
+                            answer.completeExceptionally(
+                                    new RefusedException(refusal == null ? unknown() : refusal));
+                        } else {
+                            answer.complete(batches);
+                        }
+                    });
             try (FetchedBatches batches = answer.join()) {
                 if (batches.sizeInBytes() > 0) {
                     return below(end, batches);

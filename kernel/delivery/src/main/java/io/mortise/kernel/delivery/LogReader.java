@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.delivery;
 
+import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.FetchedBatches;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.List;
 
 /** Reads batches into memory without ever blocking the loop that asks. */
@@ -37,10 +39,23 @@ final class LogReader {
     /** Before what failed is tried again. */
     private static final long PAUSE_NANOS = 100_000_000L;
 
+    /** Many readers of a loop that each load a large message would exhaust direct memory. */
+    private static final int LARGE_BYTES = 2 << 20;
+
     private final LoopTurn turn;
     private final Scheduler scheduler;
+    private final boolean forClients;
 
-    LogReader(LoopTurn turn, Scheduler scheduler) {
+    /** Large reads, of which only the first is being loaded. Guarded by itself. */
+    private final ArrayDeque<Load> largeLoads = new ArrayDeque<>(0);
+
+    private record Load(Partition partition, FetchedBatches batches, ReadCallback callback) {}
+
+    /**
+     * @param forClients whether a {@link #poll} shows that a client needs the topic's retention
+     */
+    LogReader(LoopTurn turn, Scheduler scheduler, boolean forClients) {
+        this.forClients = forClients;
         this.turn = turn;
         this.scheduler = scheduler;
     }
@@ -52,7 +67,10 @@ final class LogReader {
 
     /** What memory holds from {@code offset} on, or null. The caller closes it. */
     @Nullable FetchedBatches poll(Partition partition, long offset, int maxBytes, Visibility seen) {
-        FetchedBatches batches = partition.readCached(offset, maxBytes, seen);
+        FetchedBatches batches =
+                forClients
+                        ? partition.readCached(offset, maxBytes, seen)
+                        : UnwatchedReads.readCached(partition, offset, maxBytes, seen);
         if (batches == null || inMemory(batches)) {
             return batches;
         }
@@ -67,7 +85,8 @@ final class LogReader {
             int maxBytes,
             Visibility seen,
             ReadCallback callback) {
-        partition.read(
+        UnwatchedReads.read(
+                partition,
                 offset,
                 maxBytes,
                 seen,
@@ -75,6 +94,8 @@ final class LogReader {
                 (batches, refusal) -> {
                     if (batches == null || inMemory(batches)) {
                         callback.completed(batches, refusal);
+                    } else if (batches.sizeInBytes() > LARGE_BYTES) {
+                        addLarge(new Load(partition, batches, callback));
                     } else {
                         scheduler.execute(() -> load(partition, batches, callback));
                     }
@@ -95,7 +116,49 @@ final class LogReader {
         return true;
     }
 
-    private void load(Partition partition, FetchedBatches batches, ReadCallback callback) {
+    private void addLarge(Load load) {
+        boolean first;
+        synchronized (largeLoads) {
+            first = largeLoads.isEmpty();
+            largeLoads.add(load);
+        }
+        if (first) {
+            scheduler.execute(() -> loadLarge(load));
+        }
+    }
+
+    private void loadLarge(Load load) {
+        ReadCallback thenNext =
+                (batches, refusal) -> {
+                    try {
+                        load.callback.completed(batches, refusal);
+                    } finally {
+                        nextLarge();
+                    }
+                };
+        boolean told = false;
+        try {
+            told = load(load.partition, load.batches, thenNext);
+        } finally {
+            if (!told) {
+                nextLarge();
+            }
+        }
+    }
+
+    private void nextLarge() {
+        Load next;
+        synchronized (largeLoads) {
+            largeLoads.remove();
+            next = largeLoads.peek();
+        }
+        if (next != null) {
+            scheduler.execute(() -> loadLarge(next));
+        }
+    }
+
+    /** Returns false if the loop has ended, so that {@code callback} will not be called. */
+    private boolean load(Partition partition, FetchedBatches batches, ReadCallback callback) {
         ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(batches.sizeInBytes());
         try (batches) {
             for (FetchedBatches.Part part : batches.parts()) {
@@ -111,14 +174,15 @@ final class LogReader {
                             name
                                     + " cannot be read: its storage failed. Try again; the broker's"
                                     + " log has the cause");
-            turn.execute(() -> callback.completed(null, refusal));
-            return;
+            return turn.execute(() -> callback.completed(null, refusal));
         }
         FetchedBatches loaded =
                 new LoadedBatches(batches.baseOffset(), batches.nextOffset(), bytes);
-        if (!turn.execute(() -> callback.completed(loaded, null))) {
+        boolean told = turn.execute(() -> callback.completed(loaded, null));
+        if (!told) {
             loaded.close();
         }
+        return told;
     }
 
     private static void load(FetchedBatches.Part part, ByteBuf out) throws IOException {

@@ -2,18 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.held;
 
-import io.mortise.spi.broker.HeldMessages.Held;
-import io.mortise.spi.broker.HeldMessage;
-import io.mortise.spi.RefusedException;
-import io.mortise.spi.Reason;
-import io.mortise.spi.TopicId;
-import java.util.HashSet;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.held.HeldRecords.Append;
 import io.mortise.kernel.held.HeldRecords.Source;
 import io.mortise.kernel.held.HeldRecords.Stored;
-import io.mortise.spi.Registration;
+import io.mortise.kernel.partition.TransactionalPartition;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.HeldMessage;
+import io.mortise.spi.broker.HeldMessages.Held;
 import io.mortise.spi.broker.HeldMessages.Once;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
@@ -24,12 +23,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -108,6 +106,14 @@ final class Holding {
 
     HeldIndex index() {
         return index;
+    }
+
+    /**
+     * Returns why no more messages fit on the disk, or null. Deletions and notes may use the disk's
+     * reserve, so that messages can still be cancelled.
+     */
+    @Nullable String fullDisk() {
+        return partition instanceof TransactionalPartition it ? it.fullDisk() : null;
     }
 
     /** Returns a number above every id that was given so far. */

@@ -57,6 +57,11 @@ final class DiskGuard {
         return full;
     }
 
+    /** Tells a client that the disk is full, without naming the directory. */
+    String fullMessage() {
+        return "the disk is full. " + REMEDY;
+    }
+
     /** Describes the last write if it failed in the last few seconds; otherwise returns null. */
     @Nullable String recentFailure() {
         Failure last = failure;

@@ -42,8 +42,7 @@ final class Sequencer {
         this.context = context;
         this.status = log.status();
         this.rounds = log.rounds();
-        this.holdsClientRecords =
-                !log.topic().internal() || log.topic().name().equals(LogHost.HELD_TOPIC);
+        this.holdsClientRecords = !log.topic().internal();
         PartitionOptions options = context.options();
         this.ringFull = busy("the ring of " + options.ringBytes() + " bytes is full");
         this.writerBehind = busy(options.unwrittenBytes() + " bytes wait to be written");
@@ -145,7 +144,7 @@ final class Sequencer {
             }
         }
         if (target.disk().isFull() && marker == null && holdsClientRecords) {
-            return into.refused(log.cannotWrite("its disk is full. " + DiskGuard.REMEDY));
+            return into.refused(log.cannotWrite(target.disk().fullMessage()));
         }
         if (!target.admits(batches.readableBytes())) {
             return into.refused(writerBehind);

@@ -158,6 +158,8 @@ final class MessagePublishing {
                     "topic '" + name + "' is internal: publishing is refused");
         }
         if (topic != null) {
+            // An earlier message may just have created it. The append reports a failed opening.
+            topic.opened().toCompletableFuture().exceptionally(_ -> null).join();
             return topic;
         }
         call.require(Operation.CREATE, ResourceType.TOPIC, name);

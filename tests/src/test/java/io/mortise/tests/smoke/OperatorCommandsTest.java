@@ -210,7 +210,7 @@ class OperatorCommandsTest {
             assertThat(out.toString()).containsPattern("readers +Stable +1 +1 +kafka\n");
             assertThat(mortise("group", "describe", "readers")).isZero();
             assertThat(out.toString())
-                    .containsPattern("reader +127.0.0.1\n")
+                    .containsPattern("reader +127.0.0.1 +lists-0 lists-1 lists-2 lists-3\n")
                     .containsPattern("lists +\\d +1 +2 +1\n");
         }
         assertThat(mortise("session", "list")).isZero();

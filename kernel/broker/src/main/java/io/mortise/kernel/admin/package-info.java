@@ -6,8 +6,9 @@
  * beside the classes describes every route ({@code OpenApiTest}).
  *
  * <p>Imports {@code audit}, {@code backup}, {@code config}, {@code connector}, {@code delivery},
- * {@code directory}, {@code listener}, {@code metadata}, {@code metrics}, {@code partition}, {@code
- * queue}, {@code routing}, {@code runtime}, {@code security}, {@code session}, {@code topic}.
+ * {@code directory}, {@code held}, {@code listener}, {@code metadata}, {@code metrics}, {@code
+ * partition}, {@code queue}, {@code routing}, {@code runtime}, {@code security}, {@code session},
+ * {@code topic}.
  *
  * <ul>
  *   <li>A user may do what the rules allow, and nothing else ({@code AdminAccessTest}).

@@ -15,6 +15,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +25,8 @@ import java.util.List;
 
 /** Reads batches into memory without ever blocking the loop that asks. */
 final class LogReader {
+    private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
+
     /** What a reader takes at once. */
     static final int STEP_BYTES = 64 * 1024;
 
@@ -45,7 +49,7 @@ final class LogReader {
     /** Large reads, of which only the first is being loaded. Guarded by itself. */
     private final ArrayDeque<Load> largeLoads = new ArrayDeque<>(0);
 
-    private record Load(FetchedBatches batches, ReadCallback callback) {}
+    private record Load(Partition partition, FetchedBatches batches, ReadCallback callback) {}
 
     /**
      * @param forClients whether a {@link #poll} shows that a client needs the topic's retention
@@ -91,9 +95,9 @@ final class LogReader {
                     if (batches == null || inMemory(batches)) {
                         callback.completed(batches, refusal);
                     } else if (batches.sizeInBytes() > LARGE_BYTES) {
-                        addLarge(new Load(batches, callback));
+                        addLarge(new Load(partition, batches, callback));
                     } else {
-                        scheduler.execute(() -> load(batches, callback));
+                        scheduler.execute(() -> load(partition, batches, callback));
                     }
                 });
     }
@@ -134,7 +138,7 @@ final class LogReader {
                 };
         boolean told = false;
         try {
-            told = load(load.batches, thenNext);
+            told = load(load.partition, load.batches, thenNext);
         } finally {
             if (!told) {
                 nextLarge();
@@ -154,7 +158,7 @@ final class LogReader {
     }
 
     /** Returns false if the loop has ended, so that {@code callback} will not be called. */
-    private boolean load(FetchedBatches batches, ReadCallback callback) {
+    private boolean load(Partition partition, FetchedBatches batches, ReadCallback callback) {
         ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(batches.sizeInBytes());
         try (batches) {
             for (FetchedBatches.Part part : batches.parts()) {
@@ -162,7 +166,14 @@ final class LogReader {
             }
         } catch (IOException e) {
             bytes.release();
-            Refusal refusal = new Refusal(Reason.STORAGE_FAILED, "reading a log: " + e);
+            String name = "topic '" + partition.topic().name() + "' partition " + partition.index();
+            LOG.warn("{} cannot be read", name, e);
+            Refusal refusal =
+                    new Refusal(
+                            Reason.STORAGE_FAILED,
+                            name
+                                    + " cannot be read: its storage failed. Try again; the broker's"
+                                    + " log has the cause");
             return turn.execute(() -> callback.completed(null, refusal));
         }
         FetchedBatches loaded =

@@ -2,9 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.bench.storage;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
-
 import io.mortise.bench.Options;
 import io.mortise.bench.Usage;
 import io.mortise.kernel.broker.EmbeddedBroker;
@@ -23,26 +20,29 @@ import io.mortise.spi.security.Principal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * Very many persistent sessions that sleep: the heap of each, and what a start reads of their log.
- * Each has two subscriptions in one topic of four partitions, or one wildcard over many such topics.
+ * Each has two subscriptions in one topic of four partitions, or one wildcard over many such
+ * topics.
  */
 public final class SleepingSessions {
     private static final int AT_ONCE = 2_000;
 
     private final Path root;
     private final int count;
-private final int topics;
+    private final int topics;
 
     private SleepingSessions(Options options) {
         root = Path.of(options.text("dir"));
         count = options.number("sessions", 100_000);
-topics = options.number("topics", 1);
+        topics = options.number("topics", 1);
     }
 
     /** Options dir, sessions, topics. */
@@ -50,11 +50,9 @@ topics = options.number("topics", 1);
         var bench = new SleepingSessions(new Options(arguments));
         System.out.printf(
                 "%-34s %12s %12s %12s%n",
-                bench.count + " sessions asleep",
-                "heap_B/each",
-                "start_ms",
-                "replayed");
-        bench.measure("rocksdb"); bench.measure("memory");
+                bench.count + " sessions asleep", "heap_B/each", "start_ms", "replayed");
+        bench.measure("rocksdb");
+        bench.measure("memory");
         System.exit(0);
     }
 
@@ -69,9 +67,19 @@ topics = options.number("topics", 1);
         Usage.delete(root);
         long heapEach;
         try (var broker = start(index)) {
-            IntStream.range(0, topics).mapToObj(i -> new TopicSpec(TenantId.DEFAULT, i == 0 ? "fleet" : "site" + i, 4, Map.of(), false))
-.map(spec -> broker.broker().topics().create(spec).toCompletableFuture()).toList().forEach(CompletableFuture::join);
-cycle(broker, 0, 10);
+            IntStream.range(0, topics)
+                    .mapToObj(
+                            i ->
+                                    new TopicSpec(
+                                            TenantId.DEFAULT,
+                                            i == 0 ? "fleet" : "site" + i,
+                                            4,
+                                            Map.of(),
+                                            false))
+                    .map(spec -> broker.broker().topics().create(spec).toCompletableFuture())
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            cycle(broker, 0, 10);
             long before = heapBytes();
             cycle(broker, 10, count);
             awaitAsleep(broker, index);
@@ -93,8 +101,11 @@ cycle(broker, 0, 10);
             for (int i = from; i < to; i++) {
                 permits.acquire();
                 String id = "device-" + i;
-List<String> filters = topics == 1 ? List.of("fleet/" + id + "/#", "fleet/all") : List.of("+/" + id + "/#");
-new Sleeper(id, filters, loop, permits).open(broker);
+                List<String> filters =
+                        topics == 1
+                                ? List.of("fleet/" + id + "/#", "fleet/all")
+                                : List.of("+/" + id + "/#");
+                new Sleeper(id, filters, loop, permits).open(broker);
             }
             permits.acquire(AT_ONCE);
         }
@@ -128,7 +139,8 @@ new Sleeper(id, filters, loop, permits).open(broker);
     }
 
     /** A client that wants nothing but to have been there. */
-    private record Sleeper(String id, List<String> filters, Executor loop, Semaphore permits) implements Receiver {
+    private record Sleeper(String id, List<String> filters, Executor loop, Semaphore permits)
+            implements Receiver {
         void open(EmbeddedBroker broker) {
             broker.broker()
                     .sessions()
@@ -152,8 +164,7 @@ new Sleeper(id, filters, loop, permits).open(broker);
             }
             session.start();
             session.subscribe(
-                    filters.stream().map(Sleeper::filter).toList(),
-                    refusals -> gone(session));
+                    filters.stream().map(Sleeper::filter).toList(), refusals -> gone(session));
         }
 
         private void gone(Session session) {

@@ -2,16 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.mqtt;
 
-import java.nio.ByteBuffer;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 
 /** A blocking MQTT 3.1.1 client that is cheap enough for millions of connections and messages. */
 final class DeviceClient implements AutoCloseable {
@@ -38,7 +38,10 @@ final class DeviceClient implements AutoCloseable {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(120_000);
         socket.setSoLinger(true, 0); // leaves no port in TIME_WAIT
-        in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), persistent ? 512 : 65_536));
+        in =
+                new DataInputStream(
+                        new BufferedInputStream(
+                                socket.getInputStream(), persistent ? 512 : 65_536));
         out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
         writeHeader(CONNECT, 12 + clientId.length());
         out.writeUTF("MQTT");
@@ -83,7 +86,9 @@ final class DeviceClient implements AutoCloseable {
         }
     }
 
-    /** Waits for a message without acknowledging it, and returns its payload until the next call. */
+    /**
+     * Waits for a message without acknowledging it, and returns its payload until the next call.
+     */
     ByteBuffer receive() throws IOException {
         int type = read();
         if ((type & 0xF0) != PUBLISH) {

@@ -2,17 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.mqtt;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.BeforeEach;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,17 +10,28 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.mortise.tests.process.BrokerProcess;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * More sessions and retained messages than the heap could hold if each cost what it carries. The
@@ -54,7 +54,9 @@ final class GrowthTest {
     @BeforeEach
     void start() throws Exception {
         broker = new BrokerProcess(folder);
-        broker.under("env", "MORTISE_JAVA_OPTS=" + (DEEP ? "-Xmx512m" : "-Xmx96m -XX:TieredStopAtLevel=1"));
+        broker.under(
+                "env",
+                "MORTISE_JAVA_OPTS=" + (DEEP ? "-Xmx512m" : "-Xmx96m -XX:TieredStopAtLevel=1"));
         broker.start();
     }
 
@@ -125,7 +127,8 @@ final class GrowthTest {
                 subscribers,
                 subscribers,
                 number -> {
-                    try (var subscriber = new DeviceClient(broker.mqttPort(), "s" + number, false)) {
+                    try (var subscriber =
+                            new DeviceClient(broker.mqttPort(), "s" + number, false)) {
                         subscriber.subscribe("#", 0);
                         BitSet received = new BitSet(count);
                         for (int i = 0; i < count; i++) {
@@ -162,7 +165,9 @@ final class GrowthTest {
             workers.add(
                     threads.submit(
                             () -> {
-                                for (int n = next.getAndIncrement(); n < count; n = next.getAndIncrement()) {
+                                for (int n = next.getAndIncrement();
+                                        n < count;
+                                        n = next.getAndIncrement()) {
                                     task.run(n);
                                 }
                                 return null;

@@ -3,9 +3,6 @@
 
 package io.mortise.kernel.delivery;
 
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-
 import io.mortise.kernel.delivery.BatchWalk.Verdict;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.spi.Registration;
@@ -15,8 +12,11 @@ import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.broker.Topic;
 import io.netty.buffer.ByteBuf;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * One partition's way to the live subscribers of one loop: what is visible goes to all of them, in
@@ -64,7 +64,7 @@ public final class Feed implements Runnable, LogCursor.Reader {
     private boolean scheduled;
     private boolean closed;
 
-private volatile @Nullable Consumer<PartitionKey> onNextAdvance;
+    private volatile @Nullable Consumer<PartitionKey> onNextAdvance;
 
     Feed(DeliveryLoop owner, Topic topic, Partition partition, long from) {
         this.owner = owner;
@@ -156,22 +156,28 @@ private volatile @Nullable Consumer<PartitionKey> onNextAdvance;
     }
 
     /**
- * Has a listener told of the next advance of the log, in place of an earlier listener. It is called
- * on the thread that advances the log, before the feed runs, and may be called more than once.
- */
-public void onNextAdvance(Consumer<PartitionKey> listener) { onNextAdvance = listener; }
+     * Has a listener told of the next advance of the log, in place of an earlier listener. It is
+     * called on the thread that advances the log, before the feed runs, and may be called more than
+     * once.
+     */
+    public void onNextAdvance(Consumer<PartitionKey> listener) {
+        onNextAdvance = listener;
+    }
 
-private void wake(Runnable task) {
-reportAdvance();
-owner.turn().loop().execute(task);
-}
+    private void wake(Runnable task) {
+        reportAdvance();
+        owner.turn().loop().execute(task);
+    }
 
-private void reportAdvance() {
-Consumer<PartitionKey> listener = onNextAdvance;
-if (listener != null) { onNextAdvance = null; listener.accept(key); }
-}
+    private void reportAdvance() {
+        Consumer<PartitionKey> listener = onNextAdvance;
+        if (listener != null) {
+            onNextAdvance = null;
+            listener.accept(key);
+        }
+    }
 
-private void advanced() {
+    private void advanced() {
         if (!scheduled && !cursor.reading() && !closed) {
             run();
         }
@@ -192,7 +198,7 @@ private void advanced() {
     @Override
     public void run() {
         scheduled = false;
-reportAdvance();
+        reportAdvance();
         if (cursor.reading() || closed) {
             return;
         }

@@ -28,8 +28,6 @@ import java.util.Map;
 public final class Feeds implements Topics.TopicListener {
     private static final long RETRY_NANOS = 50_000_000L;
 
-    
-
     private final DeliveryLoop owner;
     private final Topics topics;
     private final Map<String, Integer> literal = new HashMap<>();
@@ -37,8 +35,8 @@ public final class Feeds implements Topics.TopicListener {
     private @Nullable Registration changes;
     private int wildcards;
     private int filters;
-private int partitionCount;
-private int version;
+    private int partitionCount;
+    private int version;
 
     /** The feeds of one topic; null where its partition is not led. */
     private static final class TopicFeeds {
@@ -171,8 +169,8 @@ private int version;
     }
 
     private void close(TopicFeeds of) {
-partitionCount -= of.feeds.length;
-version++;
+        partitionCount -= of.feeds.length;
+        version++;
         for (Feed feed : of.feeds) {
             if (feed != null) {
                 feed.close();
@@ -205,8 +203,8 @@ version++;
         int before = of.feeds.length;
         int count = Math.max(before, of.topic.partitionCount());
         if (count > before) {
-partitionCount += count - before;
-version++;
+            partitionCount += count - before;
+            version++;
             of.feeds = Arrays.copyOf(of.feeds, count);
             of.absent = Arrays.copyOf(of.absent, count);
         }
@@ -226,7 +224,7 @@ version++;
         boolean waitedFor = late || of.absent[index];
         of.feeds[index] = feed;
         of.absent[index] = feed == null;
-version += feed == null ? 0 : 1;
+        version += feed == null ? 0 : 1;
         if (feed != null && waitedFor) {
             owner.opened(feed);
         }
@@ -310,24 +308,28 @@ version += feed == null ? 0 : 1;
     }
 
     /** Returns the feed of a partition, or null if there is none yet. */
-public @Nullable Feed of(PartitionKey partition) {
-return isKnown(partition) ? byTopic.get(partition.topic()).feeds[partition.index()] : null;
-}
+    public @Nullable Feed of(PartitionKey partition) {
+        return isKnown(partition) ? byTopic.get(partition.topic()).feeds[partition.index()] : null;
+    }
 
-/**
- * Returns true if this loop has been told of a partition. If it has no feed all the same, it has no
- * leader.
- */
-public boolean isKnown(PartitionKey partition) {
-TopicFeeds of = byTopic.get(partition.topic());
-return of != null && partition.index() < of.feeds.length;
-}
+    /**
+     * Returns true if this loop has been told of a partition. If it has no feed all the same, it
+     * has no leader.
+     */
+    public boolean isKnown(PartitionKey partition) {
+        TopicFeeds of = byTopic.get(partition.topic());
+        return of != null && partition.index() < of.feeds.length;
+    }
 
-/** Returns how many partitions are {@linkplain #isKnown known}. */
-public int partitionCount() { return partitionCount; }
+    /** Returns how many partitions are {@linkplain #isKnown known}. */
+    public int partitionCount() {
+        return partitionCount;
+    }
 
-/** Returns a number that changes when a partition becomes known, or a feed opens or closes. */
-public int version() { return version; }
+    /** Returns a number that changes when a partition becomes known, or a feed opens or closes. */
+    public int version() {
+        return version;
+    }
 
     /** The open feeds. */
     public List<Feed> all() {

@@ -187,7 +187,7 @@ public final class RecordView implements StoredMessage {
         payload = null;
         headers = null;
         buffer = Unpooled.EMPTY_BUFFER;
-headerCursor.reset(buffer, 0, 0, 0);
+        headerCursor.reset(buffer, 0, 0, 0);
         if (attached) {
             attached = false;
             for (int i = 0; i < ATTACHMENT_KINDS; i++) {

@@ -15,9 +15,9 @@ import java.util.List;
 /** What the events of a {@link StateLog} make of the states in memory, replayed or new. */
 final class ShardStates<V> {
     /** A larger whole state is encoded again, since it may be in an older and longer format. */
-private static final int SMALL_BYTES = 192;
+    private static final int SMALL_BYTES = 192;
 
-private final StateCodec<V> codec;
+    private final StateCodec<V> codec;
     private final @Nullable OffloadedStates<V> sleeping;
 
     ShardStates(StateCodec<V> codec, @Nullable OffloadedStates<V> sleeping) {
@@ -39,27 +39,33 @@ private final StateCodec<V> codec;
 
     /** Packs a state that was written whole and is not in use, unless an index takes those. */
     void packIfUnused(Shard<V> shard, String key) {
-V state = shard.states.get(key);
-if (state != null && isPackable(state)) { pack(shard, key, state, encode(key, state)); }
-}
+        V state = shard.states.get(key);
+        if (state != null && isPackable(state)) {
+            pack(shard, key, state, encode(key, state));
+        }
+    }
 
-private boolean isPackable(V state) {
-return sleeping == null && state instanceof FoldedState folded && !folded.changed() && codec.resting(state) && !codec.awake(state);
-}
+    private boolean isPackable(V state) {
+        return sleeping == null
+                && state instanceof FoldedState folded
+                && !folded.changed()
+                && codec.resting(state)
+                && !codec.awake(state);
+    }
 
-private ByteBuf encode(String key, V state) {
-ByteBuf whole = Unpooled.buffer();
-codec.encode(key, state, whole);
-return whole;
-}
+    private ByteBuf encode(String key, V state) {
+        ByteBuf whole = Unpooled.buffer();
+        codec.encode(key, state, whole);
+        return whole;
+    }
 
-private void pack(Shard<V> shard, String key, V state, ByteBuf whole) {
-shard.packed.add(key, codec.deadlineMillis(state), whole);
-shard.states.remove(key);
-}
+    private void pack(Shard<V> shard, String key, V state, ByteBuf whole) {
+        shard.packed.add(key, codec.deadlineMillis(state), whole);
+        shard.states.remove(key);
+    }
 
-/**
- * Changes a state. The caller holds the shard's lock.
+    /**
+     * Changes a state. The caller holds the shard's lock.
      *
      * @param slot of a change; -1 for a whole state or a deletion
      * @param offset of the event's record
@@ -94,9 +100,13 @@ shard.states.remove(key);
                 shard.unfolded.remove(key);
                 folded.folded(event == null ? 0 : event.readableBytes());
                 if (event != null && isPackable(state)) {
-pack(shard, key, state, event.readableBytes() <= SMALL_BYTES ? event : encode(key, state));
-}
-} else {
+                    pack(
+                            shard,
+                            key,
+                            state,
+                            event.readableBytes() <= SMALL_BYTES ? event : encode(key, state));
+                }
+            } else {
                 folded.changed(number, slot, event == null ? 0 : event.readableBytes());
                 if (folded.foldDue() || codec.resting(state)) {
                     shard.unfolded.add(key);

@@ -4,13 +4,13 @@ package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.Feed;
-import java.util.LinkedHashSet;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
-import java.util.Set;
 import io.mortise.spi.broker.Topic;
 
+import java.util.LinkedHashSet;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
@@ -44,7 +44,9 @@ final class ChangedPartitions {
         if (table.id() != tableId || delivery.feeds().version() != feedsVersion) {
             compareAll(table);
         }
-        while (!advanced.isEmpty()) { compare(advanced.remove(), table); }
+        while (!advanced.isEmpty()) {
+            compare(advanced.remove(), table);
+        }
         return new LinkedHashSet<>(changed);
     }
 
@@ -55,17 +57,21 @@ final class ChangedPartitions {
         advanced.clear();
         for (Topic topic : delivery.services().topics().all(delivery.tenant())) {
             for (int i = 0, count = topic.internal() ? 0 : topic.partitionCount(); i < count; i++) {
-compare(new PartitionKey(topic.id(), i), table);
-}
-}
-}
+                compare(new PartitionKey(topic.id(), i), table);
+            }
+        }
+    }
 
-private void compare(PartitionKey partition, PositionTable table) {
-long offset = table.offsets(partition.topic()).of(partition.index());
-Feed feed = delivery.feeds().of(partition);
-if (feed != null && !changed.contains(partition)) { feed.onNextAdvance(advanced::add); }
-if (feed == null || !feed.position().equals(LogPosition.at(offset)) || feed.partition().logEndOffset() != offset) {
-changed.add(partition);
-}
-}
+    private void compare(PartitionKey partition, PositionTable table) {
+        long offset = table.offsets(partition.topic()).of(partition.index());
+        Feed feed = delivery.feeds().of(partition);
+        if (feed != null && !changed.contains(partition)) {
+            feed.onNextAdvance(advanced::add);
+        }
+        if (feed == null
+                || !feed.position().equals(LogPosition.at(offset))
+                || feed.partition().logEndOffset() != offset) {
+            changed.add(partition);
+        }
+    }
 }

@@ -114,7 +114,8 @@ final class OnlineSession
                         saver,
                         retained,
                         journal,
-                        host, resumed.subscriptions());
+                        host,
+                        resumed.subscriptions());
 
         this.counted = host.gauges().connected();
     }

@@ -2,20 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.session;
 
-import io.mortise.spi.broker.AddressFilter;
 import io.mortise.kernel.delivery.DeliveryLoop;
-
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.spi.broker.Topic;
 import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -107,9 +103,7 @@ final class PositionSaver {
         }
     }
 
-    
-
-/** The connection has ended before it took anything up. */
+    /** The connection has ended before it took anything up. */
     void notStarted() {
         journal.note(SessionEvents.disconnected(clock.wallMillis(), false));
     }
@@ -128,18 +122,18 @@ final class PositionSaver {
 
     private SavedPositions capture(Map<PartitionKey, LogPosition> limits, boolean lasting) {
         PositionTable newest = tables.newest(session.tenant());
-boolean wide = session.subscriptions().coversManyTopics();
-Set<PartitionKey> partitions;
-if (wide) {
-partitions = places.possiblyDifferentFrom(newest);
-partitions.addAll(limits.keySet());
-} else {
-partitions = session.subscriptions().partitions();
-wide = partitions.size() > MAX_PARTITIONS_WITHOUT_TABLE;
-}
-PositionTable table = wide ? newest : PositionTable.NONE;
-Capture capture = new Capture(table, limits);
-partitions.forEach(capture::add);
+        boolean wide = session.subscriptions().coversManyTopics();
+        Set<PartitionKey> partitions;
+        if (wide) {
+            partitions = places.possiblyDifferentFrom(newest);
+            partitions.addAll(limits.keySet());
+        } else {
+            partitions = session.subscriptions().partitions();
+            wide = partitions.size() > MAX_PARTITIONS_WITHOUT_TABLE;
+        }
+        PositionTable table = wide ? newest : PositionTable.NONE;
+        Capture capture = new Capture(table, limits);
+        partitions.forEach(capture::add);
         matched = table.id() == PositionTable.NONE.id() ? null : capture.savedEarly;
         if (wide && capture.tableIsBehind) {
             tables.outdated(session.tenant(), table, capture.aheadOfTable, lasting);
@@ -171,17 +165,17 @@ partitions.forEach(capture::add);
         }
 
         void add(PartitionKey partition) {
-long shared = table.offsets(partition.topic()).of(partition.index());
-DeliveryLoop delivery = session.context().delivery;
-Feed feed = delivery.feeds().of(partition);
-if (feed != null) {
-add(feed, shared);
-} else if (delivery.services().topics().find(partition.topic()) != null) {
-keep(partition, shared);
-}
-}
+            long shared = table.offsets(partition.topic()).of(partition.index());
+            DeliveryLoop delivery = session.context().delivery;
+            Feed feed = delivery.feeds().of(partition);
+            if (feed != null) {
+                add(feed, shared);
+            } else if (delivery.services().topics().find(partition.topic()) != null) {
+                keep(partition, shared);
+            }
+        }
 
-/** The session has not read this partition since it connected. */
+        /** The session has not read this partition since it connected. */
         private void keep(PartitionKey partition, long shared) {
             LogPosition saved = places.saved().explicit().get(partition);
             if (saved != null || shared != PositionTable.UNKNOWN) {

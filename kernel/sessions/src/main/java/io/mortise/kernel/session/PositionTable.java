@@ -3,8 +3,6 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.PartitionKey;
-import java.util.Set;
-
 import io.mortise.kernel.record.Varint;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
@@ -16,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The high watermarks of all partitions of a tenant at one time. Sessions that read many partitions
@@ -87,17 +86,22 @@ final class PositionTable {
     }
 
     /** Adds the partitions of this table for which another one has a different offset, or none. */
-void addDifferences(PositionTable other, Set<PartitionKey> partitions) {
-if (other.id == id) { return; }
-topics.forEach((topic, offsets) -> {
-Offsets others = other.offsets(topic);
-for (int i = 0; i < offsets.byPartition.length; i++) {
-if (offsets.of(i) != others.of(i)) { partitions.add(new PartitionKey(topic, i)); }
-}
-});
-}
+    void addDifferences(PositionTable other, Set<PartitionKey> partitions) {
+        if (other.id == id) {
+            return;
+        }
+        topics.forEach(
+                (topic, offsets) -> {
+                    Offsets others = other.offsets(topic);
+                    for (int i = 0; i < offsets.byPartition.length; i++) {
+                        if (offsets.of(i) != others.of(i)) {
+                            partitions.add(new PartitionKey(topic, i));
+                        }
+                    }
+                });
+    }
 
-ByteBuf encode() {
+    ByteBuf encode() {
         ByteBuf out = Unpooled.buffer();
         Varint.writeLong(out, topics.size());
         topics.forEach(

@@ -3,15 +3,12 @@
 
 package io.mortise.kernel.session;
 
-import java.util.Set;
-
 import io.mortise.kernel.delivery.CatchUpReader;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.Reservation;
-import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Where one connected session reads: a {@link CatchUpReader} for each partition in which it is
@@ -84,38 +82,40 @@ final class ReadingPlaces {
 
     /** Goes on in every partition where the session was. */
     void takeUp(PositionTable newest) {
-PositionTable table = resumed.takeTable();
-Set<PartitionKey> partitions;
-if (subscriptions.coversManyTopics()) {
-partitions = possiblyDifferentFrom(newest);
-newest.addDifferences(table, partitions);
-} else {
-partitions = subscriptions.partitions();
-}
-for (PartitionKey partition : partitions) {
-Feed feed = session.context().delivery.feeds().of(partition);
-LogPosition position = saved.in(partition, table);
-if (feed != null) {
-resume(feed, place(feed, position));
-} else if (position != null) {
-saved.explicit().put(partition, position);
-}
-}
-}
+        PositionTable table = resumed.takeTable();
+        Set<PartitionKey> partitions;
+        if (subscriptions.coversManyTopics()) {
+            partitions = possiblyDifferentFrom(newest);
+            newest.addDifferences(table, partitions);
+        } else {
+            partitions = subscriptions.partitions();
+        }
+        for (PartitionKey partition : partitions) {
+            Feed feed = session.context().delivery.feeds().of(partition);
+            LogPosition position = saved.in(partition, table);
+            if (feed != null) {
+                resume(feed, place(feed, position));
+            } else if (position != null) {
+                saved.explicit().put(partition, position);
+            }
+        }
+    }
 
-/**
- * Returns the partitions in which a session that {@linkplain SessionSubscriptions#coversManyTopics
- * covers many topics} may not be at the offset of a table.
- */
-Set<PartitionKey> possiblyDifferentFrom(PositionTable table) {
-Set<PartitionKey> partitions = ChangedPartitions.of(session.context().delivery).since(table);
-partitions.addAll(saved.explicit().keySet());
-partitions.addAll(resumed.partitionsWithFinished());
-readers.forEach(reader -> partitions.add(reader.feed().key()));
-return partitions;
-}
+    /**
+     * Returns the partitions in which a session that {@linkplain
+     * SessionSubscriptions#coversManyTopics covers many topics} may not be at the offset of a
+     * table.
+     */
+    Set<PartitionKey> possiblyDifferentFrom(PositionTable table) {
+        Set<PartitionKey> partitions =
+                ChangedPartitions.of(session.context().delivery).since(table);
+        partitions.addAll(saved.explicit().keySet());
+        partitions.addAll(resumed.partitionsWithFinished());
+        readers.forEach(reader -> partitions.add(reader.feed().key()));
+        return partitions;
+    }
 
-private void resume(Feed feed, LogPosition place) {
+    private void resume(Feed feed, LogPosition place) {
         boolean live =
                 place.offset() == feed.partition().logEndOffset()
                         && place.equals(feed.position())

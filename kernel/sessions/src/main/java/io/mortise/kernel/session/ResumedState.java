@@ -118,9 +118,11 @@ final class ResumedState {
         return finished.getOrDefault(partition, Set.of());
     }
 
-    Set<PartitionKey> partitionsWithFinished() { return finished.keySet(); }
+    Set<PartitionKey> partitionsWithFinished() {
+        return finished.keySet();
+    }
 
-/** In flight, in the order of sending. */
+    /** In flight, in the order of sending. */
     Map<Integer, Outbound> outbound() {
         return outbound;
     }

@@ -3,13 +3,11 @@
 
 package io.mortise.kernel.session;
 
-import java.util.LinkedHashSet;
-import io.mortise.kernel.delivery.PartitionKey;
-
 import io.mortise.kernel.delivery.Bound;
 import io.mortise.kernel.delivery.ClientSubscriber;
 import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.Feeds;
+import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Subscription;
@@ -18,13 +16,12 @@ import io.mortise.spi.broker.Topics;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /** What one connected session is subscribed to. Used on its loop. */
 final class SessionSubscriptions {
@@ -118,52 +115,60 @@ final class SessionSubscriptions {
     }
 
     /** Returns true if a filter may match in every topic, and there are many partitions. */
-boolean coversManyTopics() {
-return wildcards > 0 && delivery.feeds().partitionCount() > PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE;
-}
+    boolean coversManyTopics() {
+        return wildcards > 0
+                && delivery.feeds().partitionCount() > PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE;
+    }
 
-/** Returns the partitions whose records may match a subscription. */
-Set<PartitionKey> partitions() { return partitions(wildcards > 0, firstLevels.keySet()); }
+    /** Returns the partitions whose records may match a subscription. */
+    Set<PartitionKey> partitions() {
+        return partitions(wildcards > 0, firstLevels.keySet());
+    }
 
-/** Returns the partitions whose records may match a filter. */
-Set<PartitionKey> partitions(AddressFilter filter) {
-String first = Feeds.firstLevel(filter);
-return partitions(Feeds.wildcard(first), first.startsWith("$") ? Set.of() : Set.of(first));
-}
+    /** Returns the partitions whose records may match a filter. */
+    Set<PartitionKey> partitions(AddressFilter filter) {
+        String first = Feeds.firstLevel(filter);
+        return partitions(Feeds.wildcard(first), first.startsWith("$") ? Set.of() : Set.of(first));
+    }
 
-/** Returns the partitions of all topics, or of the named ones and the catch-all. */
-private Set<PartitionKey> partitions(boolean all, Set<String> names) {
-Topics topics = delivery.services().topics();
-Set<PartitionKey> partitions = new LinkedHashSet<>();
-if (all) {
-topics.all(delivery.tenant()).forEach(topic -> add(topic, partitions));
-} else if (!names.isEmpty()) {
-names.forEach(name -> add(topics.find(delivery.tenant(), name), partitions));
-add(topics.find(delivery.tenant(), TopicNames.CATCH_ALL), partitions);
-}
-return partitions;
-}
+    /** Returns the partitions of all topics, or of the named ones and the catch-all. */
+    private Set<PartitionKey> partitions(boolean all, Set<String> names) {
+        Topics topics = delivery.services().topics();
+        Set<PartitionKey> partitions = new LinkedHashSet<>();
+        if (all) {
+            topics.all(delivery.tenant()).forEach(topic -> add(topic, partitions));
+        } else if (!names.isEmpty()) {
+            names.forEach(name -> add(topics.find(delivery.tenant(), name), partitions));
+            add(topics.find(delivery.tenant(), TopicNames.CATCH_ALL), partitions);
+        }
+        return partitions;
+    }
 
-private static void add(@Nullable Topic topic, Set<PartitionKey> partitions) {
-int count = topic == null || topic.internal() ? 0 : topic.partitionCount();
-for (int i = 0; i < count; i++) { partitions.add(new PartitionKey(topic.id(), i)); }
-}
+    private static void add(@Nullable Topic topic, Set<PartitionKey> partitions) {
+        int count = topic == null || topic.internal() ? 0 : topic.partitionCount();
+        for (int i = 0; i < count; i++) {
+            partitions.add(new PartitionKey(topic.id(), i));
+        }
+    }
 
-/** Returns true if an older filter than the one just added begins with a wildcard. */
-boolean hadWildcardBefore(AddressFilter added) {
-return wildcards > (Feeds.wildcard(Feeds.firstLevel(added)) ? 1 : 0);
-}
+    /** Returns true if an older filter than the one just added begins with a wildcard. */
+    boolean hadWildcardBefore(AddressFilter added) {
+        return wildcards > (Feeds.wildcard(Feeds.firstLevel(added)) ? 1 : 0);
+    }
 
-/** Returns true if an older filter than the one just added names a topic, or needs the catch-all. */
-boolean hadLiteralBefore(AddressFilter added, Topic topic) {
-String first = Feeds.firstLevel(added);
-if (isCatchAll(topic)) {
-return firstLevels.size() > (firstLevels.getOrDefault(first, 0) == 1 ? 1 : 0);
-}
-return firstLevels.getOrDefault(topic.name(), 0) > (first.equals(topic.name()) ? 1 : 0);
-}
+    /**
+     * Returns true if an older filter than the one just added names a topic, or needs the
+     * catch-all.
+     */
+    boolean hadLiteralBefore(AddressFilter added, Topic topic) {
+        String first = Feeds.firstLevel(added);
+        if (isCatchAll(topic)) {
+            return firstLevels.size() > (firstLevels.getOrDefault(first, 0) == 1 ? 1 : 0);
+        }
+        return firstLevels.getOrDefault(topic.name(), 0) > (first.equals(topic.name()) ? 1 : 0);
+    }
 
-/** The subscriptions now, in no order. */
+    /** The subscriptions now, in no order. */
     List<Subscription> all() {
         return bounds.values().stream().map(Bound::subscription).filter(Objects::nonNull).toList();
     }

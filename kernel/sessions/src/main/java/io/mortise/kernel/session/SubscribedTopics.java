@@ -30,7 +30,7 @@ public final class SubscribedTopics {
         List<Topic> found = new ArrayList<>();
         List<Topic> left = new ArrayList<>(topics);
         boolean complete = log.eachState((key, session) -> move(key, session, left, found));
-return complete ? found : null;
+        return complete ? found : null;
     }
 
     private static void move(

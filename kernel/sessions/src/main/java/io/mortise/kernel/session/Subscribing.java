@@ -4,8 +4,6 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryLoop;
-import java.util.Set;
-
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.delivery.PartitionKey;
@@ -24,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * What one connected session asks to be subscribed to: checks, changes, and confirms when that is
@@ -41,7 +40,7 @@ final class Subscribing {
     private final RetainedDelivery retained;
     private final Journal journal;
     private final UnsettledPositions unsettled;
-private final PositionTables tables;
+    private final PositionTables tables;
 
     /**
      * What an earlier connection noted and this one has left as it was. Asked for again, as clients
@@ -58,7 +57,8 @@ private final PositionTables tables;
             PositionSaver saver,
             RetainedDelivery retained,
             Journal journal,
-            SessionHost host, List<Subscription> noted) {
+            SessionHost host,
+            List<Subscription> noted) {
         this.session = session;
         this.subscriptions = subscriptions;
         this.shared = shared;
@@ -67,7 +67,7 @@ private final PositionTables tables;
         this.retained = retained;
         this.journal = journal;
         this.unsettled = host.unsettled();
-this.tables = host.tables();
+        this.tables = host.tables();
         noted.forEach(subscription -> this.noted.put(subscription.filter(), subscription));
     }
 
@@ -179,21 +179,33 @@ this.tables = host.tables();
      * @return the offsets to save with the subscription
      */
     private Map<PartitionKey, Long> begin(AddressFilter filter) {
-        if (subscriptions.hadWildcardBefore(filter)) { return Map.of(); }
-DeliveryLoop delivery = session.context().delivery;
-boolean wide = subscriptions.coversManyTopics() && session.started();
-Set<PartitionKey> partitions = wide ? places.possiblyDifferentFrom(tables.newest(session.tenant())) : subscriptions.partitions(filter);
-boolean saveAll = journal.kept() && session.started() && (wide || partitions.size() > PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE);
-Map<PartitionKey, Long> from = new HashMap<>();
-for (PartitionKey partition : partitions) {
-Topic topic = delivery.services().topics().find(partition.topic());
-if (topic != null && delivery.feeds().isKnown(partition) && !subscriptions.hadLiteralBefore(filter, topic)) {
-Feed feed = delivery.feeds().of(partition);
-long start = feed == null ? StoredSession.UNSETTLED : places.beginHere(feed);
-if (journal.kept() && (feed == null || !saveAll)) { from.put(partition, start); }
-}
-}
-places.began(from);
+        if (subscriptions.hadWildcardBefore(filter)) {
+            return Map.of();
+        }
+        DeliveryLoop delivery = session.context().delivery;
+        boolean wide = subscriptions.coversManyTopics() && session.started();
+        Set<PartitionKey> partitions =
+                wide
+                        ? places.possiblyDifferentFrom(tables.newest(session.tenant()))
+                        : subscriptions.partitions(filter);
+        boolean saveAll =
+                journal.kept()
+                        && session.started()
+                        && (wide || partitions.size() > PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE);
+        Map<PartitionKey, Long> from = new HashMap<>();
+        for (PartitionKey partition : partitions) {
+            Topic topic = delivery.services().topics().find(partition.topic());
+            if (topic != null
+                    && delivery.feeds().isKnown(partition)
+                    && !subscriptions.hadLiteralBefore(filter, topic)) {
+                Feed feed = delivery.feeds().of(partition);
+                long start = feed == null ? StoredSession.UNSETTLED : places.beginHere(feed);
+                if (journal.kept() && (feed == null || !saveAll)) {
+                    from.put(partition, start);
+                }
+            }
+        }
+        places.began(from);
         if (saveAll) {
             saver.save(true);
         }

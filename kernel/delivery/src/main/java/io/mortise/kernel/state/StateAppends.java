@@ -95,13 +95,13 @@ final class StateAppends<V> {
         ByteBuf given = Unpooled.wrappedBuffer(bytes);
         if (codec.whole(given)) {
             if (state != null && codec.outdated(state, given)) {
-                // A record without effect, so that the confirmation waits for the records before
-                // it.
+                // This record has no effect, but its confirmation waits for the earlier ones.
                 records.deleteChanges(key, 1);
                 return null;
             }
-            records.whole(key, given);
-            return new Applied(key, given, 0, -1, index);
+            ByteBuf whole = codec.instead(state, given);
+            records.whole(key, whole);
+            return new Applied(key, whole, 0, -1, index);
         }
         int count = before.getOrDefault(key, 0);
         if (state == null && count == 0 && !codec.begins(given)) {

@@ -30,6 +30,11 @@ public interface StateCodec<V> {
         return whole(event);
     }
 
+    /** Returns the whole state to write when a whole event is applied to the current state. */
+    default ByteBuf instead(@Nullable V current, ByteBuf event) {
+        return event;
+    }
+
     /**
      * Returns true if a whole event must not replace the current state. Such an event is not
      * written, and it is confirmed when the current state is durable.

@@ -46,7 +46,7 @@ storage() { # PARTS...
             cold-read) storage_java ColdRead "--runs=$runs" "--megabytes=${COLD_MB:-2048}" ;;
             memory) storage_java MemoryPath "--runs=$runs" ;;
             reopen) reopen ;;
-            sessions) storage_java SleepingSessions "--sessions=${SLEEPERS:-100000}" ;;
+            sessions) storage_java SleepingSessions "--sessions=${SLEEPERS:-100000}" "--topics=${TOPICS:-1}" ;;
             *) echo "no part '$part' of storage" >&2; exit 2 ;;
         esac
         echo "($((SECONDS - begun)) s)"

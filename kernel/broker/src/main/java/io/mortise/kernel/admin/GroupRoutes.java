@@ -177,8 +177,7 @@ public final class GroupRoutes {
                 continue;
             }
             long end = end(topics, tenant, position);
-            long behind = Math.max(0, end - position.offset());
-            behind = Math.max(0, behind - position.confirmedBeyond());
+            long behind = lag(position, end);
             lag += behind;
             Map<String, Object> each = new LinkedHashMap<>();
             each.put("topic", position.topic());
@@ -218,6 +217,11 @@ public final class GroupRoutes {
                                 Comparator.comparing(Assignment::topic)
                                         .thenComparingInt(Assignment::partition))
                         .toList());
+    }
+
+    /** Returns how many records before {@code end} the group has not confirmed. */
+    static long lag(Position position, long end) {
+        return Math.max(0, end - position.offset() - position.confirmedBeyond());
     }
 
     /** -1 if the partition is not served, or there is no such topic any more. */

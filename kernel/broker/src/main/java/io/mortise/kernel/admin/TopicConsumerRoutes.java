@@ -93,7 +93,7 @@ public final class TopicConsumerRoutes {
         answer.put(
                 "waitingSessions",
                 seesClients && !call.anyQuery().has("after")
-                        ? sessions.waitingIn(topic, MAX_WAITING_SESSIONS).stream().sorted().toList()
+                        ? sessions.waitingIn(topic, MAX_WAITING_SESSIONS)
                         : List.of());
         return answer;
     }
@@ -143,13 +143,7 @@ public final class TopicConsumerRoutes {
             return null;
         }
         return positions.stream()
-                .mapToLong(
-                        it ->
-                                Math.max(
-                                        0,
-                                        GroupRoutes.end(topics, topic.tenant(), it)
-                                                - it.offset()
-                                                - it.confirmedBeyond()))
+                .mapToLong(it -> GroupRoutes.lag(it, GroupRoutes.end(topics, topic.tenant(), it)))
                 .sum();
     }
 

@@ -67,7 +67,7 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
     private boolean running;
     private volatile boolean closed;
 
-    /** What is remembered of a partition from one pass to the next. */
+    /** The state of a partition that is kept between passes. */
     private static final class Tracked {
         /** By an extent's end offset: how many records were needed when it was last thinned. */
         final Map<Long, Integer> thinned = new HashMap<>();

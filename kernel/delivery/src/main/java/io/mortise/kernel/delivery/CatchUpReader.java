@@ -179,7 +179,7 @@ public final class CatchUpReader implements LogCursor.Reader {
         return order.inTransaction() || next() == feed.committed() && feed.inTransaction();
     }
 
-    /** Returns true while a read is in progress. The taker is told to go on when it ends. */
+    /** Returns true while a read is in progress. {@link Taker#goOn} is called when it completes. */
     public boolean reading() {
         return asking || cursor.reading();
     }

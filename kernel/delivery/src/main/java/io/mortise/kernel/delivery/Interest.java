@@ -16,7 +16,9 @@ import java.util.Map;
 
 /** The filters of a subscriber that keeps its position. Used on its loop. */
 final class Interest {
-    /** How often each filter was added. Most subscribers have one, in the smallest map there is. */
+    /**
+     * The number of times each filter was added. Immutable while there is only one, to save heap.
+     */
     private Map<AddressFilter, Integer> filters = Map.of();
 
     private int version;

@@ -60,8 +60,8 @@ public interface StateCodec<V> {
     }
 
     /**
-     * Returns true if the state must stay an object in memory although nobody holds it. Other
-     * resting states are packed, or moved to the index.
+     * Returns true if the state must stay an object in memory while it is not in use. Other resting
+     * states are packed, or moved to the index.
      */
     default boolean awake(V state) {
         return true;

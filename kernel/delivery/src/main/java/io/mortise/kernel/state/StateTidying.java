@@ -22,7 +22,7 @@ final class StateTidying<V> {
     private static final int KEPT_SLOTS = 4;
 
     private static final int FOLD_BYTES = 256 * 1024;
-    private static final int MOST_FADED = 1_000;
+    private static final int MAX_DELETIONS_PER_BATCH = 1_000;
 
     private final StateCodec<V> codec;
     private final ShardStates<V> states;
@@ -93,7 +93,7 @@ final class StateTidying<V> {
     boolean deleteFaded(Shard<V> shard, long now) {
         StateRecords records = appends.records();
         List<String> gone = new ArrayList<>();
-        while (!shard.fading.isEmpty() && gone.size() < MOST_FADED) {
+        while (!shard.fading.isEmpty() && gone.size() < MAX_DELETIONS_PER_BATCH) {
             String key = shard.fading.element();
             V state = shard.states.get(key);
             if (state != null && codec.fades(state)) {
@@ -110,6 +110,6 @@ final class StateTidying<V> {
             return false;
         }
         gone.forEach(key -> states.remove(shard, key));
-        return gone.size() == MOST_FADED;
+        return gone.size() == MAX_DELETIONS_PER_BATCH;
     }
 }

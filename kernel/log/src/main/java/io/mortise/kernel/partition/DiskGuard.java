@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * broker can still store its own state.
  */
 final class DiskGuard {
-    /** What to do about a full disk. */
+    /** The advice that every message about a full disk ends with. */
     static final String REMEDY = "Free space, shorten retention or delete topics";
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskGuard.class);

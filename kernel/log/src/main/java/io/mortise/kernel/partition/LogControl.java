@@ -99,7 +99,7 @@ final class LogControl {
         } catch (RefusedException e) {
             leadership.recovering(e.refusal()); // it is opened when that comes
         } catch (IOException e) {
-            LOG.error("{}: where it lies cannot be told yet", log, e);
+            LOG.error("Cannot determine which directory stores {}; retrying", log, e);
             leadership.recovering(cannotOpen(Reason.STORAGE_UNAVAILABLE, e));
             context.scheduler().schedule(this::open, PLACING_NANOS);
         } finally {

@@ -31,10 +31,13 @@ import java.util.function.Supplier;
 
 /** Shows and deletes sessions for the administration. Any thread but an event loop; may block. */
 public final class SessionDirectory {
-    /** How much of the logs is read to count one session's backlog. */
+    /** The maximum number of log bytes that are read to count one session's backlog. */
     private static final long BACKLOG_BUDGET_BYTES = 4 << 20;
 
-    /** How much of a topic is read to find the sessions that wait for its messages. */
+    /**
+     * The maximum number of log bytes that are read to find the sessions that wait for its
+     * messages.
+     */
     private static final long WAITING_BUDGET_BYTES = 256 << 20;
 
     private final DeliveryServices services;
@@ -157,9 +160,9 @@ public final class SessionDirectory {
     }
 
     /**
-     * Returns the client ids of at most {@code max} persistent sessions that would lose messages if
-     * a topic were deleted. If the topic is too large to find out, sessions that may do so are
-     * included.
+     * Returns the sorted client ids of at most {@code max} persistent sessions that would lose
+     * messages if a topic were deleted. If the topic is too large to find out, sessions that may do
+     * so are included.
      */
     public List<String> waitingIn(Topic topic, int max) {
         String prefix = StateLog.key(topic.tenant(), "");

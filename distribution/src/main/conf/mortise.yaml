@@ -91,7 +91,7 @@ logs:
 #  directories: []                   # more directories for logs, each on a disk of its own, e.g. [/disk2/mortise, /disk3/mortise]; a new partition goes
 #                                    # where the fewest are, data/ included, and stays there; a disk that fails takes only its own along.
 #                                    # Relative ones lie in the folder that holds conf/, and ~/ is the home folder. See docs/administration/disks.md
-#  ringBytes: 67108864               # memory for what was written last, all partitions together; who reads that needs no disk; from 1 MB
+#  ringBytes: 67108864               # memory for what was written last, all partitions together; who reads that needs no disk; from 1 MB, by default at most a third of the direct memory
 #  unwrittenBytes: 33554432          # accepted and not written yet, per storage engine and directory; beyond it producers wait; at most ringBytes, by default at most half
 #  snapshotBytes: 16777216           # a partition's state is kept after so much, so a start reads no more of it than that; from 1 MB
 #  producerExpirySeconds: 86400      # an idempotent Kafka producer that was silent for so long is forgotten

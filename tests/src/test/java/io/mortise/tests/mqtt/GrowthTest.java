@@ -58,6 +58,7 @@ final class GrowthTest {
                 "env",
                 "MORTISE_JAVA_OPTS=" + (DEEP ? "-Xmx512m" : "-Xmx96m -XX:TieredStopAtLevel=1"));
         broker.start();
+        get("/health/ready"); // The client's own start is not part of any figure.
     }
 
     @AfterEach
@@ -65,6 +66,7 @@ final class GrowthTest {
         threads.shutdownNow();
         http.shutdownNow();
         broker.close();
+        assertThat(broker.log()).doesNotContain("MemoryError", "is refused");
     }
 
     @Test

@@ -214,7 +214,7 @@ class OperatorCommandsTest {
                     .containsPattern("lists +\\d +1 +2 +1\n");
         }
         assertThat(mortise("session", "list")).isZero();
-        assertThat(out.toString()).containsPattern("away/é 1 +- +20\\S+ +1 +0 +1\n");
+        assertThat(out.toString()).containsPattern("away/é 1 +- +20\\S+ +1 +0 +1 +0\n");
         assertThat(mortise("session", "describe", "away/é 1")).isZero();
         assertThat(out.toString()).contains("subscribed to  lists/#\n");
         assertThat(mortise("queue", "list")).isZero();

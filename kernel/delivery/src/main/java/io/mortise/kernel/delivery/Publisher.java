@@ -34,6 +34,7 @@ public final class Publisher {
     private final LoopTurn turn;
     private final TopicRoutes routes;
     private final RetainedSink retained;
+    private final RetainedBacklog retainedBacklog;
     private final UnstoredFanout unstored;
     private final ExactlyOnceGate marks;
     private final @Nullable DelayedPublishes delayed;
@@ -51,6 +52,7 @@ public final class Publisher {
         this.tenant = tenant;
         this.turn = turn;
         this.retained = retained;
+        this.retainedBacklog = new RetainedBacklog(services);
         this.unstored = unstored;
         this.marks = marks;
         this.delayed = services.held() == null ? null : new DelayedPublishes(services.held(), turn);
@@ -181,13 +183,16 @@ public final class Publisher {
         PublishCallback callback = told;
         SequencedListener sequenced = heard;
         if (message.retained()) {
-            Refusal refusal =
-                    message.payload().isReadable() ? retained.admit(tenant, place.address) : null;
+            Refusal refusal = retained.admit(tenant, place.address);
             if (refusal != null) {
                 Publish refused = new Publish(who, message, exactlyOnce, told, heard);
                 turn.loop().execute(() -> refused.refuse(refusal));
                 return;
             }
+            int bytes =
+                    place.address.bytes().length
+                            + headers.bytes().readableBytes()
+                            + message.payload().readableBytes();
             message.payload().retain();
             RetainedPublish both =
                     new RetainedPublish(
@@ -195,6 +200,7 @@ public final class Publisher {
                             retained,
                             services.scheduler(),
                             message,
+                            retainedBacklog.add(who, bytes),
                             now,
                             callback,
                             sequenced);

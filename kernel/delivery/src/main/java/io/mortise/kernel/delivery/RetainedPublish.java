@@ -4,6 +4,7 @@
 package io.mortise.kernel.delivery;
 
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.Remedy;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
@@ -26,6 +27,7 @@ final class RetainedPublish implements PublishCallback, SequencedListener {
     private final RetainedSink sink;
     private final Scheduler scheduler;
     private final Message message;
+    private final Registration pending;
     private final long timestampMillis;
     private final @Nullable PublishCallback callback;
     private final @Nullable SequencedListener next;
@@ -34,12 +36,13 @@ final class RetainedPublish implements PublishCallback, SequencedListener {
     private boolean copied;
     private @Nullable Refusal refusal;
 
-    /** Takes the message's payload. */
+    /** Takes the message's payload, and closes {@code pending} when the publish is done. */
     RetainedPublish(
             LoopTurn turn,
             RetainedSink sink,
             Scheduler scheduler,
             Message message,
+            Registration pending,
             long timestampMillis,
             @Nullable PublishCallback callback,
             @Nullable SequencedListener next) {
@@ -47,6 +50,7 @@ final class RetainedPublish implements PublishCallback, SequencedListener {
         this.sink = sink;
         this.scheduler = scheduler;
         this.message = message;
+        this.pending = pending;
         this.timestampMillis = timestampMillis;
         this.callback = callback;
         this.next = next;
@@ -114,6 +118,7 @@ final class RetainedPublish implements PublishCallback, SequencedListener {
             if (callback != null) {
                 callback.completed(refusal);
             }
+            pending.close();
         }
     }
 }

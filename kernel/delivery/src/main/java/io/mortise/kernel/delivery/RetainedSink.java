@@ -22,7 +22,10 @@ public interface RetainedSink {
      */
     Lock placing();
 
-    /** Returns a refusal if there is no memory to retain a message at a new address, else null. */
+    /**
+     * Returns a refusal if the address is new and there is no memory for it, else null. An empty
+     * message needs memory too, because it is remembered for a while.
+     */
     default @Nullable Refusal admit(TenantId tenant, Address address) {
         return null;
     }

@@ -32,6 +32,7 @@ public record LogsConfig(
     public static final LogsConfig DEFAULT =
             new LogsConfig(64L << 20, 32L << 20, 16L << 20, 86_400, 30, 15, 24L << 20, List.of());
 
+    private static final long UNSET = 0;
     private static final long MB = 1L << 20;
     private static final long LEAST_UNWRITTEN = 64L << 10;
     private static final int DAY_SECONDS = 86_400;
@@ -41,13 +42,14 @@ public record LogsConfig(
     }
 
     static LogsConfig read(Section section) throws ConfigException {
-        long ring = ring(section);
+        long configuredRing = ring(section);
+        long ring = configuredRing == UNSET ? defaultRing() : configuredRing;
         long unwritten =
                 section.number(
                         "unwrittenBytes",
                         Math.min(ring / 2, DEFAULT.unwrittenBytes),
                         LEAST_UNWRITTEN,
-                        ring);
+                        configuredRing == UNSET ? DEFAULT.ringBytes : ring);
         long snapshot = section.number("snapshotBytes", DEFAULT.snapshotBytes, MB, MB << 20);
         int expiry =
                 section.integer(
@@ -65,13 +67,25 @@ public record LogsConfig(
         List<String> directories = HomePath.list(section, "directories");
         section.done();
         return new LogsConfig(
-                ring, unwritten, snapshot, expiry, retention, compaction, map, directories);
+                Math.max(ring, unwritten),
+                unwritten,
+                snapshot,
+                expiry,
+                retention,
+                compaction,
+                map,
+                directories);
+    }
+
+    /** In a small JVM, the full default would leave no direct memory for connections. */
+    private static long defaultRing() {
+        return Math.clamp(PlatformDependent.maxDirectMemory() / 3, MB, DEFAULT.ringBytes);
     }
 
     /** It lies outside the heap, where connections need room too. */
     private static long ring(Section section) throws ConfigException {
         long most = Math.max(DEFAULT.ringBytes, PlatformDependent.maxDirectMemory() / 2);
-        long ring = section.number("ringBytes", DEFAULT.ringBytes, MB, Long.MAX_VALUE);
+        long ring = section.number("ringBytes", UNSET, MB, Long.MAX_VALUE);
         if (ring > most) {
             throw section.fault(
                     "ringBytes",

@@ -4,8 +4,13 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.state.StateLog;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Sessions.SessionRequest;
+import io.mortise.spi.broker.Sessions.Will;
+import io.mortise.spi.record.Header;
 import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
@@ -29,6 +34,9 @@ record SessionOpening(
         byte @Nullable [] orphanWill,
         Principal principal,
         String host) {
+    /** A will up to this size does not keep a client from connecting when the heap is full. */
+    private static final int EXEMPT_WILL_BYTES = 1024;
+
     static SessionOpening decide(
             StateLog<StoredSession> log,
             String key,
@@ -55,6 +63,24 @@ record SessionOpening(
                             stored == null ? request.principal() : stored.principal,
                             stored == null ? request.host() : stored.host);
                 });
+    }
+
+    /** Returns a refusal if there is no memory for what the connection would store, else null. */
+    @Nullable Refusal admit(@Nullable Will will, MemoryBudget memory) {
+        if (kept && !state.present() && !forget) {
+            return memory.admit("a new persistent session");
+        }
+        return will != null && sizeBytes(will.message()) > EXEMPT_WILL_BYTES
+                ? memory.admit("a will of more than " + EXEMPT_WILL_BYTES + " bytes")
+                : null;
+    }
+
+    private static int sizeBytes(Message message) {
+        int bytes = message.address().bytes().length + message.payload().readableBytes();
+        for (Header header : message.headers()) {
+            bytes += header.name().length() + header.value().length;
+        }
+        return bytes;
     }
 
     /** Whether the time of a session that nobody holds is over. */

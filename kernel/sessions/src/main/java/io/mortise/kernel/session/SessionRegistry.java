@@ -436,8 +436,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             }
             SessionOpening opening =
                     SessionOpening.decide(log, key, request, random, services.clock());
-            boolean isNew = opening.kept() && !opening.state().present() && !opening.forget();
-            Refusal full = isNew ? services.memory().admit("a new persistent session") : null;
+            Refusal full = opening.admit(request.will(), services.memory());
             if (full != null) {
                 refuse(full);
                 return;

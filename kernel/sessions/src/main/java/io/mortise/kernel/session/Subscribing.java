@@ -32,6 +32,11 @@ final class Subscribing {
     /** The most subscriptions of one session, shared ones included. */
     static final int MAX_SUBSCRIPTIONS = 100_000;
 
+    // A consumer without a persistent session gets a few short filters even when the heap is full.
+    // They end with its connection, and connections are limited.
+    private static final int EXEMPT_SUBSCRIPTIONS = 16;
+    private static final int EXEMPT_FILTER_LENGTH = 256;
+
     private final OnlineSession session;
     private final SessionSubscriptions subscriptions;
     private final SharedSubscriptions shared;
@@ -80,7 +85,7 @@ final class Subscribing {
                     SubscribeRules.check(session, session.context().delivery, subscription);
             AddressFilter filter = subscription.filter();
             if (refusal == null && !subscriptions.contains(filter) && !shared.contains(filter)) {
-                refusal = admit(total);
+                refusal = admit(filter, total);
                 total += refusal == null ? 1 : 0;
             }
             refusals.add(refusal);
@@ -104,7 +109,7 @@ final class Subscribing {
         }
     }
 
-    private @Nullable Refusal admit(int existing) {
+    private @Nullable Refusal admit(AddressFilter filter, int existing) {
         if (existing >= MAX_SUBSCRIPTIONS) {
             return new Refusal(
                     Reason.QUOTA_EXCEEDED,
@@ -115,7 +120,14 @@ final class Subscribing {
                             + " subscriptions, which is the limit; use wildcards or several"
                             + " clients");
         }
-        return session.context().delivery.services().memory().admit("a new subscription");
+        boolean exempt =
+                !journal.kept()
+                        && !filter.shared()
+                        && existing < EXEMPT_SUBSCRIPTIONS
+                        && filter.text().length() <= EXEMPT_FILTER_LENGTH;
+        return exempt
+                ? null
+                : session.context().delivery.services().memory().admit("a new subscription");
     }
 
     /** Retained messages are not sent to groups (MQTT 5.0, 4.8.2). */

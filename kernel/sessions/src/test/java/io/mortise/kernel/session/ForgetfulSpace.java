@@ -30,6 +30,11 @@ final class ForgetfulSpace implements KeyValueSpace {
         writes.forEach(this::apply);
     }
 
+    /** Returns the number of changes in the largest write. */
+    int largestWrite() {
+        return writes.stream().mapToInt(batch -> batch.changes().size()).max().orElse(0);
+    }
+
     int size() {
         return map.size();
     }

@@ -10,11 +10,14 @@ import io.mortise.kernel.delivery.SessionStorage;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Sessions.Will;
+import io.mortise.spi.storage.KeyValueBatch;
 import io.mortise.spi.storage.KeyValueSpace;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /** Sessions that nobody uses, in an index and not in memory. */
 class SleepingSessionsTest {
@@ -69,12 +72,33 @@ class SleepingSessionsTest {
     void anIndexThatIsGoneIsMadeAnew() {
         sleepers(40, 100_000);
         space.crash(new Random(2), 0);
-        space.write(new io.mortise.spi.storage.KeyValueBatch().deleteRange(new byte[0], null));
+        space.write(new KeyValueBatch().deleteRange(new byte[0], null));
         world.crash();
         world.run(5_000);
         assertThat(inMemory()).isZero();
         assertThat(space.size()).isPositive();
         assertThat(world.connected("c7", false, 100, 10).session().present()).isTrue();
+    }
+
+    @Test
+    void anIndexIsRebuiltInPartsThatFitTheHeap() {
+        StateLog<StoredSession> log = world.registry.log();
+        List<String> ids =
+                IntStream.iterate(0, i -> i + 1)
+                        .mapToObj(i -> "c" + i)
+                        .filter(id -> log.shard("default/" + id).index == 0)
+                        .limit(3_000)
+                        .toList();
+        for (String id : ids) {
+            world.connected(id, false, StoredSession.NEVER, 10).close(End.NORMAL);
+        }
+        world.run(5_000);
+        space.write(new KeyValueBatch().deleteRange(new byte[0], null));
+        world.crash();
+        world.run(5_000);
+        assertThat(space.size()).isGreaterThanOrEqualTo(ids.size());
+        assertThat(space.largestWrite()).isLessThan(ids.size() / 2);
+        assertThat(world.connected(ids.getFirst(), false, 100, 10).session().present()).isTrue();
     }
 
     @Test

@@ -106,7 +106,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     private void registerGauges(Metrics metrics) {
         metrics.gauge(
                 "mortise_memory_state_bytes",
-                "Live heap after the last full collection",
+                "Long-lived objects on the heap, including garbage while below the limit",
                 state::liveBytes);
         metrics.gauge(
                 "mortise_memory_state_limit_bytes",

@@ -72,7 +72,7 @@ final class HeapBudget {
     void sample() {
         long occupied = heap.occupiedBytes();
         if (occupied < limitBytes) {
-            update(heap.liveBytes());
+            update(occupied); // An upper bound is enough, and there may have been no collection yet.
         } else if ((!full && asked && occupied >= urgentBytes) || isCollectionDue()) {
             long startNanos = clock.nanoTime();
             heap.collect();
@@ -98,7 +98,7 @@ final class HeapBudget {
         if (full && !wasFull) {
             LOG.warn("New state is refused: {}", usage());
         } else if (wasFull && !full) {
-            LOG.info("New state is admitted again: {} MB of the heap are live", live >> 20);
+            LOG.info("New state is admitted again: at most {} MB of the heap are live", live >> 20);
         }
     }
 

@@ -42,6 +42,15 @@ final class BrokerMemoryTest {
     }
 
     @Test
+    void stateIsReportedBeforeTheFirstCollection() {
+        heap.live = 30 * MB;
+        pass(1);
+
+        assertThat(heap.collections).isZero();
+        assertThat(metrics.gauge("mortise_memory_state_bytes")).isEqualTo(30.0 * MB);
+    }
+
+    @Test
     void stateIsRefusedAtTheLimitAndAdmittedAfterDeletions() {
         heap.live = 81 * MB;
         askFor(1);

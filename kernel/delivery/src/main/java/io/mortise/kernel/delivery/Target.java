@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.delivery;
 
+import java.util.function.Predicate;
 import io.mortise.spi.broker.Subscription;
 
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public final class Target {
     private static final int[] NONE = {};
 
     private final Subscriber subscriber;
+    private final List<Subscription> matching;
     private final int maximumQos;
     private final boolean retainAsPublished;
     private final int[] identifiers;
@@ -27,6 +29,7 @@ public final class Target {
 
     private Target(Subscriber subscriber, List<Subscription> matching, @Nullable Target forOwn) {
         this.subscriber = subscriber;
+        this.matching = matching;
         this.forOwn = forOwn;
         int qos = 0;
         boolean keepRetain = false;
@@ -55,6 +58,12 @@ public final class Target {
                         ? null
                         : new Target(subscriber, local, null);
         return new Target(subscriber, matching, own);
+    }
+
+    /** Returns the target of those subscriptions that pass a test, or null if none does. */
+    public @Nullable Target restrictedTo(Predicate<Subscription> test) {
+        List<Subscription> passing = matching.stream().filter(test).toList();
+        return passing.isEmpty() ? null : of(subscriber, passing);
     }
 
     /** Whose subscriptions they are. */

@@ -189,6 +189,10 @@ final class OnlineSession
         return subscriptions;
     }
 
+    FilterStarts filterStarts() {
+        return resumed.filterStarts();
+    }
+
     /** Its subscriptions, shared ones too, by their filters. */
     List<Subscription> subscribedTo() {
         List<Subscription> all = new ArrayList<>(subscriptions.all());
@@ -411,6 +415,9 @@ final class OnlineSession
 
     private void catchUp() {
         boolean more = places.step();
+        if (!keepsPosition() && places.allLive()) {
+            filterStarts().clear();
+        }
         if (more && !blocked()) {
             goOn();
         }
@@ -419,13 +426,21 @@ final class OnlineSession
     @Override
     public Outcome take(CatchUpReader reader, RecordView record, Target target) {
         saver.matched(reader.feed());
-        return outgoing.take(reader, record, target);
+        Target begun = begun(target, reader.feed(), record);
+        return begun == null ? Outcome.DONE : outgoing.take(reader, record, begun);
     }
 
     @Override
     public boolean reserve(CatchUpReader reader, RecordView record, Target target) {
         saver.matched(reader.feed());
-        return outgoing.reserve(reader, record, target);
+        Target begun = begun(target, reader.feed(), record);
+        return begun == null || outgoing.reserve(reader, record, begun);
+    }
+
+    /** Leaves out the subscriptions that are newer than the record; null if all are. */
+    private @Nullable Target begun(Target target, Feed feed, RecordView record) {
+        FilterStarts starts = filterStarts();
+        return starts.isEmpty() ? target : target.restrictedTo(it -> starts.includes(it, feed.key(), record));
     }
 
     /** The journal cannot be written: the connection must not promise anything more. */

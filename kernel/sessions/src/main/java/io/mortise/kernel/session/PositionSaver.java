@@ -96,10 +96,20 @@ final class PositionSaver {
                         limits.merge(partition, place, LogPosition::min);
                     }
                 });
-        SavedPositions positions = capture(limits, lasting);
+        Capture capture = capture(limits, lasting);
+        SavedPositions positions = capture.positions();
         if (!positions.equals(places.saved())) {
             places.saved(positions);
             journal.note(SessionEvents.saved(positions));
+        }
+        forgetReachedStarts(capture);
+    }
+
+    private void forgetReachedStarts(Capture saved) {
+        FilterStarts starts = session.filterStarts();
+        if (!starts.isEmpty() && starts.areReachedBy(saved.positions(), saved.table)) {
+            starts.clear();
+            journal.note(SessionEvents.filterStartsReached());
         }
     }
 
@@ -111,16 +121,18 @@ final class PositionSaver {
     /** The connection has ended: what is in flight is noted too. */
     void saveAtEnd(InFlight inFlight) {
         if (journal.kept()) {
+            Capture capture = capture(Map.of(), true);
             journal.note(
                     SessionEvents.closed(
                             clock.wallMillis(),
-                            capture(Map.of(), true),
+capture.positions(),
                             inFlight.lastIdentifier(),
                             inFlight));
+forgetReachedStarts(capture);
         }
     }
 
-    private SavedPositions capture(Map<PartitionKey, LogPosition> limits, boolean lasting) {
+    private Capture capture(Map<PartitionKey, LogPosition> limits, boolean lasting) {
         PositionTable newest = tables.newest(session.tenant());
         boolean wide = session.subscriptions().coversManyTopics();
         Set<PartitionKey> partitions;
@@ -138,7 +150,7 @@ final class PositionSaver {
         if (wide && capture.tableIsBehind) {
             tables.outdated(session.tenant(), table, capture.aheadOfTable, lasting);
         }
-        return new SavedPositions(table.id(), capture.explicit);
+        return capture;
     }
 
     /** Compares the session's current positions with a table. */
@@ -162,6 +174,10 @@ final class PositionSaver {
             this.table = table;
             this.limits = limits;
             this.recent = clock.wallMillis() - table.id() < MAX_REWIND_MILLIS;
+        }
+
+        SavedPositions positions() {
+            return new SavedPositions(table.id(), explicit);
         }
 
         void add(PartitionKey partition) {

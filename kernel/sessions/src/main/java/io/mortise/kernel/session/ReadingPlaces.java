@@ -182,6 +182,22 @@ final class ReadingPlaces {
         return Math.min(start, feed.partition().highWatermark());
     }
 
+    /** Returns the high watermarks of those partitions in which the session may still read older records, now or after a crash. */
+    Map<PartitionKey, Long> unreadEnds(Set<PartitionKey> partitions) {
+        Map<PartitionKey, Long> ends = new HashMap<>();
+        for (PartitionKey partition : partitions) {
+            Feed feed = session.context().delivery.feeds().of(partition);
+            if (feed != null && subscriptions.mayHold(feed.topic())) {
+                LogPosition earliest = journal.kept() ? saved.explicit().getOrDefault(partition, LogPosition.at(0)) : position(feed);
+                long end = feed.partition().highWatermark();
+                if (earliest.offset() < end) {
+                    ends.put(partition, end);
+                }
+            }
+        }
+        return ends;
+    }
+
     /** Called with the offsets that a new subscription is saved with. */
     void began(Map<PartitionKey, Long> offsets) {
         offsets.forEach(

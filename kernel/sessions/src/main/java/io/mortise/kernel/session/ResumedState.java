@@ -26,6 +26,7 @@ final class ResumedState {
     private final long incarnation;
     private final List<Subscription> subscriptions;
     private final SavedPositions positions;
+    private final FilterStarts filterStarts = new FilterStarts();
     private final Map<PartitionKey, Set<Long>> finished = new HashMap<>();
     private final Map<Integer, Outbound> outbound = new LinkedHashMap<>();
     private final Map<Integer, Place> inbound;
@@ -46,6 +47,7 @@ final class ResumedState {
         this.cutOffAtMillis = stored.cutOffAtMillis;
         this.expirySeconds = expirySeconds;
         this.positions = stored.savedPositions();
+        filterStarts.addAll(stored.filterStarts);
         stored.positions.forEach(this::copy);
         inOrderOfSending(stored).forEach(id -> copy(id, stored.outbound.get(id)));
     }
@@ -99,6 +101,11 @@ final class ResumedState {
 
     SavedPositions positions() {
         return positions;
+    }
+
+    /** Returns the connection's own copy, which it keeps up to date. */
+    FilterStarts filterStarts() {
+        return filterStarts;
     }
 
     /** Supplies the table that the positions refer to. */

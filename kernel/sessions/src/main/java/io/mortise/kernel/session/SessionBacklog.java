@@ -38,6 +38,7 @@ final class SessionBacklog {
     private final byte[] clientId;
     private final List<Subscription> subscriptions;
     private final SavedPositions positions;
+    private final FilterStarts filterStarts = new FilterStarts();
 
     /** Messages after the positions that were sent already. Null for a connected session. */
     private final @Nullable ResumedState stored;
@@ -52,6 +53,7 @@ final class SessionBacklog {
         this.stored = ResumedState.of(session, session.expirySeconds);
         this.subscriptions = stored.subscriptions();
         this.positions = stored.positions();
+filterStarts.addAll(session.filterStarts);
         for (Outbound sent : session.outbound.values()) {
             addInFlight(sent.state(), sent.partition());
         }
@@ -65,6 +67,7 @@ final class SessionBacklog {
         this.stored = null;
         this.subscriptions = session.subscriptions().all();
         this.positions = new SavedPositions(PositionTable.NONE.id(), session.positionsBehind());
+filterStarts.addAll(session.filterStarts());
         session.inFlight().each((_, state, _, partition, _) -> addInFlight(state, partition));
     }
 
@@ -133,7 +136,7 @@ final class SessionBacklog {
         String address = record.address().toString();
         return !skipped
                 && !record.expired()
-                && here.stream().anyMatch(it -> wants(it, record, address))
+                && here.stream().filter(it -> filterStarts.includes(it, partition, record)).anyMatch(it -> wants(it, record, address))
                 && security.allowed(principal, host, Operation.READ, ResourceType.TOPIC, address);
     }
 

@@ -61,6 +61,8 @@ final class SessionEvents implements StateCodec<StoredSession> {
     private static final byte STATE = 16;
     private static final byte SAVED = 17;
     private static final byte CLOSED = 18;
+    private static final byte FILTERS_START = 19;
+    private static final byte FILTER_STARTS_REACHED = 20;
 
     private final GroupMembers members;
 
@@ -94,6 +96,16 @@ final class SessionEvents implements StateCodec<StoredSession> {
         out.writeInt(from.size());
         from.forEach((partition, offset) -> writePartition(out, partition).writeLong(offset));
         return out;
+    }
+
+    static ByteBuf filtersStart(FilterStarts starts) {
+        ByteBuf out = Unpooled.buffer().writeByte(FILTERS_START);
+        starts.write(out);
+        return out;
+    }
+
+    static ByteBuf filterStartsReached() {
+        return Unpooled.buffer().writeByte(FILTER_STARTS_REACHED);
     }
 
     static ByteBuf unsubscribed(String filter) {
@@ -247,8 +259,11 @@ final class SessionEvents implements StateCodec<StoredSession> {
                 Subscription removed = session.subscriptions.remove(readText(in));
                 if (removed != null) {
                     members.left(key, removed);
+session.filterStarts.remove(removed.filter().text());
                 }
             }
+            case FILTERS_START -> session.filterStarts.read(in);
+            case FILTER_STARTS_REACHED -> session.filterStarts.clear();
             case POSITIONS -> applyPositions(session, in);
             case OUTBOUND -> {
                 session.outbound.put(in.readUnsignedShort(), readOutbound(in));

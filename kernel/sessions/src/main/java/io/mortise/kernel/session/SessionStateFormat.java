@@ -68,6 +68,7 @@ final class SessionStateFormat {
         if (hasExchanges(session)) {
             writeExchanges(session, out);
         }
+        session.filterStarts.write(out);
     }
 
     static StoredSession read(ByteBuf in) {
@@ -94,6 +95,7 @@ final class SessionStateFormat {
         if (in.readBoolean()) {
             readExchanges(session, in);
         }
+        session.filterStarts.read(in);
         return session;
     }
 

@@ -132,7 +132,7 @@ final class SessionSubscriptions {
     }
 
     /** Returns the partitions of all topics, or of the named ones and the catch-all. */
-    private Set<PartitionKey> partitions(boolean all, Set<String> names) {
+    Set<PartitionKey> partitions(boolean all, Set<String> names) {
         Topics topics = delivery.services().topics();
         Set<PartitionKey> partitions = new LinkedHashSet<>();
         if (all) {

@@ -108,6 +108,7 @@ final class StoredSession extends FoldedState {
     byte @Nullable [] will;
     long willDelaySeconds;
     final Map<String, Subscription> subscriptions = new LinkedHashMap<>();
+    final FilterStarts filterStarts = new FilterStarts();
 
     /** The table that has the positions which {@link #positions} lacks. */
     long tableId = PositionTable.NONE.id();

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import static java.util.stream.Collectors.toSet;
 import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
@@ -100,6 +101,9 @@ final class Subscribing {
                         failed ->
                                 callback.completed(
                                         failed == null ? refusals : all(refusals, failed)));
+        if (subscriptions.size() > 0) {
+            noteStarts(granted);
+        }
         for (Subscription subscription : granted) {
             if (subscription.filter().shared()) {
                 share(subscription, all);
@@ -107,6 +111,34 @@ final class Subscribing {
                 subscribe(subscription, all);
             }
         }
+    }
+
+    /** Notes where new filters begin in the partitions that the session reads already. */
+    private void noteStarts(List<Subscription> granted) {
+        List<AddressFilter> added = granted.stream().map(Subscription::filter).filter(filter -> !filter.shared() && !subscriptions.contains(filter)).toList();
+        Map<PartitionKey, Long> offsets = places.unreadEnds(possiblyUnread(added));
+        if (!offsets.isEmpty()) {
+            FilterStarts starts = new FilterStarts();
+            starts.add(added.stream().map(AddressFilter::text).toList(), offsets);
+            session.filterStarts().addAll(starts);
+            journal.note(SessionEvents.filtersStart(starts));
+        }
+    }
+
+    /** Returns at least those partitions with unread records in which the filters may match. */
+    private Set<PartitionKey> possiblyUnread(List<AddressFilter> filters) {
+        Set<String> firstLevels = filters.stream().map(Feeds::firstLevel).collect(toSet());
+        if (firstLevels.stream().noneMatch(Feeds::wildcard)) {
+            return subscriptions.partitions(false, firstLevels);
+        }
+        if (!subscriptions.coversManyTopics()) {
+            return subscriptions.partitions();
+        }
+        PositionTable newest = tables.newest(session.tenant());
+        if (journal.kept() && session.started()) {
+            saver.save(false); // The saved positions may refer to an older table.
+        }
+        return places.possiblyDifferentFrom(newest);
     }
 
     private @Nullable Refusal admit(AddressFilter filter, int existing) {
@@ -157,7 +189,6 @@ final class Subscribing {
     }
 
     private void subscribe(Subscription subscription, Confirmations all) {
-
         boolean isNew = subscriptions.add(subscription);
         boolean unchanged = subscription.equals(noted.get(subscription.filter()));
         if (!unchanged) {
@@ -248,6 +279,7 @@ final class Subscribing {
             boolean there = filter.shared() ? shared.leave(filter) : subscriptions.remove(filter);
             existed.add(there);
             noted.remove(filter);
+            session.filterStarts().remove(filter.text());
             retained.unsubscribed(filter);
             if (there) {
                 removed.add(filter);

@@ -1,0 +1,101 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.session;
+
+import io.mortise.kernel.delivery.LogPosition;
+import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.RecordView;
+import io.mortise.spi.broker.Subscription;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Where the filters begin that were added while their session had older records to read. A session has one position in a partition
+ * for all its filters, so it would otherwise get messages from before a subscription. Guarded by its owner.
+ */
+final class FilterStarts {
+    private final Map<String, Start> byFilter = new HashMap<>();
+
+    /** The high watermarks at one request, shared by its filters. Compared by identity. */
+    private static final class Start {
+        final Map<PartitionKey, Long> offsets;
+
+        Start(Map<PartitionKey, Long> offsets) {
+            this.offsets = Map.copyOf(offsets);
+        }
+
+        boolean isReachedBy(SavedPositions positions, PositionTable table) {
+            for (var start : offsets.entrySet()) {
+                LogPosition position = positions.in(start.getKey(), table);
+                if (position != null && position.offset() < start.getValue()) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    boolean isEmpty() {
+        return byFilter.isEmpty();
+    }
+
+    void add(Collection<String> filters, Map<PartitionKey, Long> offsets) {
+        Start start = new Start(offsets);
+        filters.forEach(filter -> byFilter.put(filter, start));
+    }
+
+    void addAll(FilterStarts others) {
+        byFilter.putAll(others.byFilter);
+    }
+
+    void remove(String filter) {
+        byFilter.remove(filter);
+    }
+
+    void clear() {
+        byFilter.clear();
+    }
+
+    /** Returns false if the record became visible before the subscription was made. */
+    boolean includes(Subscription subscription, PartitionKey partition, RecordView record) {
+        Start start = byFilter.get(subscription.filter().text());
+        return start == null || record.visibleAt() >= start.offsets.getOrDefault(partition, 0L);
+    }
+
+    /** Returns true if a session that continues at these positions needs none of the starts. */
+    boolean areReachedBy(SavedPositions positions, PositionTable table) {
+        return byFilter.values().stream().distinct().allMatch(start -> start.isReachedBy(positions, table));
+    }
+
+    /** Writes nothing if there are no starts. Nothing may follow in the buffer. */
+    void write(ByteBuf out) {
+        Map<Start, List<String>> byStart = new LinkedHashMap<>();
+        byFilter.forEach((filter, start) -> byStart.computeIfAbsent(start, _ -> new ArrayList<>()).add(filter));
+        byStart.forEach((start, filters) -> {
+            out.writeInt(filters.size());
+            filters.forEach(filter -> SessionFields.writeText(out, filter));
+            out.writeInt(start.offsets.size());
+            start.offsets.forEach((partition, offset) -> SessionFields.writePartition(out, partition).writeLong(offset));
+        });
+    }
+
+    /** Adds the starts in the rest of a buffer. */
+    void read(ByteBuf in) {
+        while (in.isReadable()) {
+            List<String> filters = new ArrayList<>();
+            for (int i = in.readInt(); i > 0; i--) {
+                filters.add(SessionFields.readText(in));
+            }
+            Map<PartitionKey, Long> offsets = new HashMap<>();
+            for (int i = in.readInt(); i > 0; i--) {
+                offsets.put(SessionFields.readPartition(in), in.readLong());
+            }
+            add(filters, offsets);
+        }
+    }
+}

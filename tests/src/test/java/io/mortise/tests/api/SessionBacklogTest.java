@@ -2,17 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.api;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +48,13 @@ class SessionBacklogTest {
             assertThat(api.get(SESSION).path("behind").asInt()).isEqualTo(4);
 
             try (var incoming = device.publishes(MqttGlobalPublishFilter.ALL, true)) {
-                device.connectWith().cleanStart(false).noSessionExpiry().restrictions().receiveMaximum(1).applyRestrictions().send();
+                device.connectWith()
+                        .cleanStart(false)
+                        .noSessionExpiry()
+                        .restrictions()
+                        .receiveMaximum(1)
+                        .applyRestrictions()
+                        .send();
                 api.await(SESSION, it -> it.path("inFlight").asInt() == 1);
                 subscribe(device, "plant/other");
                 publish(publisher, "plant/other", MqttQos.AT_LEAST_ONCE, "5");
@@ -70,7 +79,8 @@ class SessionBacklogTest {
         client.subscribeWith().topicFilter(filter).qos(MqttQos.AT_LEAST_ONCE).send();
     }
 
-    private static void publish(Mqtt5BlockingClient client, String topic, MqttQos qos, String payload) {
+    private static void publish(
+            Mqtt5BlockingClient client, String topic, MqttQos qos, String payload) {
         client.publishWith().topic(topic).qos(qos).payload(payload.getBytes(UTF_8)).send();
     }
 }

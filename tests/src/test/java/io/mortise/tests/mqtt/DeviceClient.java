@@ -21,6 +21,7 @@ final class DeviceClient implements AutoCloseable {
     private static final int PUBACK = 0x40;
     private static final int SUBSCRIBE = 0x82;
     private static final int SUBACK = 0x90;
+    private static final int SERVER_UNAVAILABLE = 3;
     private static final int QOS_1 = 0x02;
     private static final int RETAIN = 0x01;
     private static final int MAX_UNACKNOWLEDGED = 200;
@@ -49,8 +50,25 @@ final class DeviceClient implements AutoCloseable {
         out.writeUTF(clientId);
         out.flush();
         assertThat(read()).isEqualTo(CONNACK);
+        if (packet[1] == SERVER_UNAVAILABLE) {
+            socket.close();
+            throw new UnavailableException();
+        }
         assertThat(packet[1]).as("return code for %s", clientId).isZero();
         sessionPresent = packet[0] == 1;
+    }
+
+    private static final class UnavailableException extends IOException {}
+
+    /** Connects to a persistent session, and tries again while the broker says that it is busy. */
+    static DeviceClient resume(int port, String clientId) throws IOException {
+        while (true) {
+            try {
+                return new DeviceClient(port, clientId, true);
+            } catch (UnavailableException e) {
+                System.out.println(clientId + " has to connect again");
+            }
+        }
     }
 
     boolean sessionPresent() {

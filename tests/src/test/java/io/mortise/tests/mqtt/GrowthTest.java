@@ -83,18 +83,28 @@ final class GrowthTest {
                         device.subscribe("+/device" + i + "/#", 1);
                     }
                 });
-        int step = sessions / 20;
-        inParallel("messages", 20, 1, i -> publish("site" + i + "/device" + i * step + "/x", i));
+        int returning = DEEP ? 1_000 : 200;
+        int step = sessions / returning;
+        inParallel(
+                "messages",
+                returning,
+                4,
+                i -> publish("site" + i % topics + "/device" + i * step + "/x", i));
         restart();
 
         assertThat(get("/api/v1/sessions/device-" + step).path("behind").asInt()).isOne();
         assertThat(get("/api/v1/sessions/device-1").path("behind").asInt(-1)).isZero();
-        for (int i = 0; i < 20; i++) {
-            try (var device = new DeviceClient(broker.mqttPort(), "device-" + i * step, true)) {
-                assertThat(device.sessionPresent()).isTrue();
-                assertThat(device.receive().getInt()).isEqualTo(i);
-            }
-        }
+        inParallel(
+                "returning sessions",
+                returning,
+                returning,
+                i -> {
+                    try (var device =
+                            DeviceClient.resume(broker.mqttPort(), "device-" + i * step)) {
+                        assertThat(device.sessionPresent()).isTrue();
+                        assertThat(device.receive().getInt()).isEqualTo(i);
+                    }
+                });
     }
 
     @Test

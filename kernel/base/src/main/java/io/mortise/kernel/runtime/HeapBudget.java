@@ -72,7 +72,8 @@ final class HeapBudget {
     void sample() {
         long occupied = heap.occupiedBytes();
         if (occupied < limitBytes) {
-            update(occupied); // An upper bound is enough, and there may have been no collection yet.
+            update(occupied); // An upper bound is enough, and there may have been no collection
+            // yet.
         } else if ((!full && asked && occupied >= urgentBytes) || isCollectionDue()) {
             long startNanos = clock.nanoTime();
             heap.collect();

@@ -3,13 +3,13 @@
 
 package io.mortise.kernel.delivery;
 
-import java.util.function.Predicate;
 import io.mortise.spi.broker.Subscription;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Who gets a message, and what one session's matching subscriptions make of it together: it is

@@ -7,6 +7,7 @@ import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.RecordView;
 import io.mortise.spi.broker.Subscription;
 import io.netty.buffer.ByteBuf;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where the filters begin that were added while their session had older records to read. A session has one position in a partition
- * for all its filters, so it would otherwise get messages from before a subscription. Guarded by its owner.
+ * Where the filters begin that were added while their session had older records to read. A session
+ * has one position in a partition for all its filters, so it would otherwise get messages from
+ * before a subscription. Guarded by its owner.
  */
 final class FilterStarts {
     private final Map<String, Start> byFilter = new HashMap<>();
@@ -69,19 +71,26 @@ final class FilterStarts {
 
     /** Returns true if a session that continues at these positions needs none of the starts. */
     boolean areReachedBy(SavedPositions positions, PositionTable table) {
-        return byFilter.values().stream().distinct().allMatch(start -> start.isReachedBy(positions, table));
+        return byFilter.values().stream()
+                .distinct()
+                .allMatch(start -> start.isReachedBy(positions, table));
     }
 
     /** Writes nothing if there are no starts. Nothing may follow in the buffer. */
     void write(ByteBuf out) {
         Map<Start, List<String>> byStart = new LinkedHashMap<>();
-        byFilter.forEach((filter, start) -> byStart.computeIfAbsent(start, _ -> new ArrayList<>()).add(filter));
-        byStart.forEach((start, filters) -> {
-            out.writeInt(filters.size());
-            filters.forEach(filter -> SessionFields.writeText(out, filter));
-            out.writeInt(start.offsets.size());
-            start.offsets.forEach((partition, offset) -> SessionFields.writePartition(out, partition).writeLong(offset));
-        });
+        byFilter.forEach(
+                (filter, start) ->
+                        byStart.computeIfAbsent(start, _ -> new ArrayList<>()).add(filter));
+        byStart.forEach(
+                (start, filters) -> {
+                    out.writeInt(filters.size());
+                    filters.forEach(filter -> SessionFields.writeText(out, filter));
+                    out.writeInt(start.offsets.size());
+                    start.offsets.forEach(
+                            (partition, offset) ->
+                                    SessionFields.writePartition(out, partition).writeLong(offset));
+                });
     }
 
     /** Adds the starts in the rest of a buffer. */

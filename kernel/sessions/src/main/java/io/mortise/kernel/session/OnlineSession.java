@@ -53,6 +53,10 @@ final class OnlineSession
 
     private final SessionHost host;
     private final EndListener endListener;
+
+    /** Called whenever the session is found to be behind in only a few partitions. */
+    private final Runnable onNearlyCaughtUp;
+
     private final LoopContext context;
     private final SessionRequest request;
     private final Receiver receiver;
@@ -81,6 +85,7 @@ final class OnlineSession
     OnlineSession(
             SessionHost host,
             EndListener endListener,
+            Runnable onNearlyCaughtUp,
             LoopContext context,
             SessionRequest request,
             Receiver receiver,
@@ -88,6 +93,7 @@ final class OnlineSession
             ResumedState resumed) {
         this.host = host;
         this.endListener = endListener;
+        this.onNearlyCaughtUp = onNearlyCaughtUp;
         this.context = context;
         this.request = request;
         this.receiver = receiver;
@@ -411,6 +417,9 @@ final class OnlineSession
             shared.goOn();
         }
         context.delivery.endRun();
+        if (places.partitionsBehind() <= ResumeThrottle.FREE_PARTITIONS) {
+            onNearlyCaughtUp.run();
+        }
     }
 
     private void catchUp() {
@@ -440,7 +449,9 @@ final class OnlineSession
     /** Leaves out the subscriptions that are newer than the record; null if all are. */
     private @Nullable Target begun(Target target, Feed feed, RecordView record) {
         FilterStarts starts = filterStarts();
-        return starts.isEmpty() ? target : target.restrictedTo(it -> starts.includes(it, feed.key(), record));
+        return starts.isEmpty()
+                ? target
+                : target.restrictedTo(it -> starts.includes(it, feed.key(), record));
     }
 
     /** The journal cannot be written: the connection must not promise anything more. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -60,7 +61,7 @@ final class PositionSaver {
         this.tables = tables;
         this.clock = session.context().delivery.services().clock();
         this.savedAtNanos = clock.nanoTime();
-        this.matched = places.saved().tableId() == PositionTable.NONE.id() ? null : new HashSet<>();
+        this.matched = resumed.hasImplicitPositions() ? new HashSet<>() : null;
     }
 
     /** Called for each message that matches a subscription. */
@@ -76,7 +77,7 @@ final class PositionSaver {
     }
 
     void acknowledged() {
-        if (journal.kept() && clock.nanoTime() - savedAtNanos > EVERY_NANOS) {
+        if (journal.kept() && clock.nanoTime() - savedAtNanos > EVERY_NANOS && !repeatsSearch()) {
             savedAtNanos = clock.nanoTime();
             save(false);
         }
@@ -120,16 +121,41 @@ final class PositionSaver {
 
     /** The connection has ended: what is in flight is noted too. */
     void saveAtEnd(InFlight inFlight) {
-        if (journal.kept()) {
-            Capture capture = capture(Map.of(), true);
-            journal.note(
-                    SessionEvents.closed(
-                            clock.wallMillis(),
-capture.positions(),
-                            inFlight.lastIdentifier(),
-                            inFlight));
-forgetReachedStarts(capture);
+        if (!journal.kept()) {
+            return;
         }
+        boolean repeatsSearch = repeatsSearch();
+        Capture capture = repeatsSearch ? captureMatched() : capture(Map.of(), true);
+        journal.note(
+                SessionEvents.closed(
+                        clock.wallMillis(),
+                        capture.positions(),
+                        inFlight.lastIdentifier(),
+                        inFlight));
+        if (!repeatsSearch) {
+            forgetReachedStarts(capture);
+        }
+    }
+
+    /**
+     * Returns true if the session's next connection is to repeat an unfinished search of many
+     * partitions. Saving its progress costs a position in each, which is too much for a short
+     * search, or when the heap is full.
+     */
+    private boolean repeatsSearch() {
+        return matched != null
+                && places.partitionsBehind() > ResumeThrottle.FREE_PARTITIONS
+                && (clock.nanoTime() - savedAtNanos < EVERY_NANOS
+                        || session.context().delivery.services().memory().isFull());
+    }
+
+    /** Keeps the saved table, and adds positions only where messages have matched. */
+    private Capture captureMatched() {
+        Capture capture = new Capture(PositionTable.empty(places.saved().tableId()), Map.of());
+        places.saved().explicit().keySet().forEach(capture::add);
+        resumed.partitionsWithFinished().forEach(capture::add);
+        Objects.requireNonNull(matched).forEach(feed -> capture.add(feed.key()));
+        return capture;
     }
 
     private Capture capture(Map<PartitionKey, LogPosition> limits, boolean lasting) {

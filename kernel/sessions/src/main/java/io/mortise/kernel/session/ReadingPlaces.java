@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -26,14 +25,17 @@ final class ReadingPlaces {
     /** Bounds the memory of a session that is behind in many partitions. */
     private static final int MAX_CONCURRENT_READS = 16;
 
+    /** A session that has searched thousands of partitions does not keep room for their readers. */
+    private static final int SHRINK_FACTOR = 16;
+
     private final OnlineSession session;
     private final SessionSubscriptions subscriptions;
     private final ResumedState resumed;
     private final Journal journal;
     private final InFlight inFlight;
-    private final List<CatchUpReader> readers = new ArrayList<>(0);
-
-    private final Map<Feed, CatchUpReader> readersByFeed = new HashMap<>();
+    private final ArrayList<CatchUpReader> readers = new ArrayList<>(0);
+    private Map<Feed, CatchUpReader> readersByFeed = new HashMap<>();
+    private int peakReaders;
     private int nextReader;
 
     /**
@@ -60,6 +62,10 @@ final class ReadingPlaces {
         return readers.isEmpty();
     }
 
+    int partitionsBehind() {
+        return readers.size();
+    }
+
     /** Whether it is behind in that partition. */
     boolean behind(Feed feed) {
         return readersByFeed.containsKey(feed);
@@ -68,6 +74,7 @@ final class ReadingPlaces {
     private void add(CatchUpReader reader) {
         readers.add(reader);
         readersByFeed.put(reader.feed(), reader);
+        peakReaders = Math.max(peakReaders, readers.size());
     }
 
     SavedPositions saved() {
@@ -98,6 +105,11 @@ final class ReadingPlaces {
             } else if (position != null) {
                 saved.explicit().put(partition, position);
             }
+        }
+        if (readers.size() > MAX_CONCURRENT_READS) {
+            // Short connections must not always search the same partitions first.
+            long now = session.context().delivery.services().clock().wallMillis();
+            nextReader = Math.floorMod(now, readers.size());
         }
     }
 
@@ -182,13 +194,19 @@ final class ReadingPlaces {
         return Math.min(start, feed.partition().highWatermark());
     }
 
-    /** Returns the high watermarks of those partitions in which the session may still read older records, now or after a crash. */
+    /**
+     * Returns the high watermarks of those partitions in which the session may still read older
+     * records, now or after a crash.
+     */
     Map<PartitionKey, Long> unreadEnds(Set<PartitionKey> partitions) {
         Map<PartitionKey, Long> ends = new HashMap<>();
         for (PartitionKey partition : partitions) {
             Feed feed = session.context().delivery.feeds().of(partition);
             if (feed != null && subscriptions.mayHold(feed.topic())) {
-                LogPosition earliest = journal.kept() ? saved.explicit().getOrDefault(partition, LogPosition.at(0)) : position(feed);
+                LogPosition earliest =
+                        journal.kept()
+                                ? saved.explicit().getOrDefault(partition, LogPosition.at(0))
+                                : position(feed);
                 long end = feed.partition().highWatermark();
                 if (earliest.offset() < end) {
                     ends.put(partition, end);
@@ -233,6 +251,11 @@ final class ReadingPlaces {
             }
         }
         readers.removeIf(this::over);
+        if (readers.size() < peakReaders / SHRINK_FACTOR) {
+            readers.trimToSize();
+            readersByFeed = new HashMap<>(readersByFeed);
+            peakReaders = readers.size();
+        }
         return more;
     }
 

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.session.StoredSession.Outbound;
@@ -101,6 +102,15 @@ final class ResumedState {
 
     SavedPositions positions() {
         return positions;
+    }
+
+    /**
+     * Returns true if the session may read many partitions in which it has no explicit position.
+     */
+    boolean hasImplicitPositions() {
+        return positions.tableId() != PositionTable.NONE.id()
+                || subscriptions.stream()
+                        .anyMatch(it -> Feeds.wildcard(Feeds.firstLevel(it.filter())));
     }
 
     /** Returns the connection's own copy, which it keeps up to date. */

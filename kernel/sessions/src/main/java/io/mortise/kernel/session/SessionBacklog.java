@@ -53,7 +53,7 @@ final class SessionBacklog {
         this.stored = ResumedState.of(session, session.expirySeconds);
         this.subscriptions = stored.subscriptions();
         this.positions = stored.positions();
-filterStarts.addAll(session.filterStarts);
+        filterStarts.addAll(session.filterStarts);
         for (Outbound sent : session.outbound.values()) {
             addInFlight(sent.state(), sent.partition());
         }
@@ -67,7 +67,7 @@ filterStarts.addAll(session.filterStarts);
         this.stored = null;
         this.subscriptions = session.subscriptions().all();
         this.positions = new SavedPositions(PositionTable.NONE.id(), session.positionsBehind());
-filterStarts.addAll(session.filterStarts());
+        filterStarts.addAll(session.filterStarts());
         session.inFlight().each((_, state, _, partition, _) -> addInFlight(state, partition));
     }
 
@@ -136,7 +136,9 @@ filterStarts.addAll(session.filterStarts());
         String address = record.address().toString();
         return !skipped
                 && !record.expired()
-                && here.stream().filter(it -> filterStarts.includes(it, partition, record)).anyMatch(it -> wants(it, record, address))
+                && here.stream()
+                        .filter(it -> filterStarts.includes(it, partition, record))
+                        .anyMatch(it -> wants(it, record, address))
                 && security.allowed(principal, host, Operation.READ, ResourceType.TOPIC, address);
     }
 

@@ -259,7 +259,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
                 Subscription removed = session.subscriptions.remove(readText(in));
                 if (removed != null) {
                     members.left(key, removed);
-session.filterStarts.remove(removed.filter().text());
+                    session.filterStarts.remove(removed.filter().text());
                 }
             }
             case FILTERS_START -> session.filterStarts.read(in);

@@ -74,6 +74,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private final FailedShards failedShards;
     private final UnsettledPositions unsettled;
     private final PositionTables tables;
+    private final ResumeThrottle throttle;
     private final RetainedTombstones cleared;
     private final SharedGroups groups;
     private volatile boolean open;
@@ -120,6 +121,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         space == null ? null : new StateIndex(space));
         this.retained = new RetainedStore(services, states);
         this.tables = new PositionTables(services, states);
+        this.throttle = new ResumeThrottle(services);
         this.gauges = new SessionGauges(metrics, log, retained);
         this.marks = new ExactlyOnceMarks(services, states);
         this.contexts = new LoopContexts(services, retained, marks);
@@ -178,6 +180,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             offline.look(key);
         }
         slots.remind();
+        throttle.advance();
     }
 
     private void tidy() {
@@ -340,8 +343,9 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         private @Nullable Refusal ending;
         private volatile boolean orphanPublished;
         private volatile boolean stored;
-        private volatile @Nullable Refusal unreadable;
+        private volatile @Nullable Refusal pendingRefusal;
         private volatile @Nullable PositionTable loadedTable;
+        private volatile @Nullable Registration permit;
 
         Connection(String key, SessionRequest request, Receiver receiver, OpenCallback callback) {
             this.key = key;
@@ -367,7 +371,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                 refusal =
                         new Refusal(Reason.STORAGE_UNAVAILABLE, "the session cannot be read: " + e);
             }
-            unreadable = refusal;
+            pendingRefusal = refusal;
             try {
                 request.loop().execute(this::begin);
             } catch (RejectedExecutionException gone) {
@@ -376,6 +380,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         }
 
         private void release() {
+            returnPermit();
             log.unpin(key, this);
             slots.release(key, this);
         }
@@ -420,12 +425,13 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         }
 
         private void handOver() {
+            returnPermit();
             log.unpin(key, this);
             offline.ended(key, this);
         }
 
         private void begin() {
-            Refusal refused = usable(key) ? unreadable : NOT_READY;
+            Refusal refused = usable(key) ? pendingRefusal : NOT_READY;
             if (refused != null) { // it may have waited while the shard failed
                 refuse(refused);
                 return;
@@ -441,7 +447,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                 refuse(full);
                 return;
             }
-            if (!supplyTable(opening.state())) {
+            if (!hasTurn(opening.state()) || !supplyTable(opening.state())) {
                 return;
             }
             byte[] due = orphanPublished ? null : opening.orphanWill();
@@ -453,6 +459,30 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                 var from =
                         new WillPublisher(opening.principal(), opening.host(), request.clientId());
                 offline.publishWill(key, from, due, this::beginAfterWill);
+            }
+        }
+
+        /** Returns false if the session waits for its permit; it begins again after that. */
+        private boolean hasTurn(ResumedState state) {
+            if (permit != null) {
+                return true;
+            }
+            permit =
+                    throttle.request(
+                            request.principal().tenant(),
+                            state,
+                            refusal -> {
+                                pendingRefusal = refusal;
+                                beginAgain();
+                            });
+            return permit == null;
+        }
+
+        private void returnPermit() {
+            Registration held = permit;
+            if (held != null) {
+                permit = null;
+                held.close();
             }
         }
 
@@ -482,7 +512,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                                     (loaded, failure) -> {
                                         loadedTable = loaded;
                                         if (failure != null) {
-                                            unreadable =
+                                            pendingRefusal =
                                                     new Refusal(
                                                             Reason.STORAGE_UNAVAILABLE,
                                                             "the session cannot be read: "
@@ -563,6 +593,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                     new OnlineSession(
                             SessionRegistry.this,
                             this::ended,
+                            this::returnPermit,
                             held,
                             request,
                             receiver,

@@ -4,6 +4,7 @@
 package io.mortise.kernel.session;
 
 import static java.util.stream.Collectors.toSet;
+
 import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
@@ -115,7 +116,11 @@ final class Subscribing {
 
     /** Notes where new filters begin in the partitions that the session reads already. */
     private void noteStarts(List<Subscription> granted) {
-        List<AddressFilter> added = granted.stream().map(Subscription::filter).filter(filter -> !filter.shared() && !subscriptions.contains(filter)).toList();
+        List<AddressFilter> added =
+                granted.stream()
+                        .map(Subscription::filter)
+                        .filter(filter -> !filter.shared() && !subscriptions.contains(filter))
+                        .toList();
         Map<PartitionKey, Long> offsets = places.unreadEnds(possiblyUnread(added));
         if (!offsets.isEmpty()) {
             FilterStarts starts = new FilterStarts();

@@ -5,18 +5,26 @@ package io.mortise.kernel.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.spi.broker.Session.End;
+
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
 
 /** A second filter gets no message from before its subscription, and the first one misses none. */
 @ParameterizedClass
-@CsvSource({"t/one, t/two, 1", "t/one, t/#, 2", "+/one, t/two, 1", "t/one, +/two, 2", "+/one, +/two, 1"})
+@CsvSource({
+    "t/one, t/two, 1",
+    "t/one, t/#, 2",
+    "+/one, t/two, 1",
+    "t/one, +/two, 2",
+    "+/one, +/two, 1"
+})
 class FilterStartsTest {
     private static final int COUNT = 20;
 

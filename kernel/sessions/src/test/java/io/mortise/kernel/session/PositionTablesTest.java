@@ -108,6 +108,29 @@ class PositionTablesTest {
     }
 
     @Test
+    void aSessionThatLeavesDuringItsSearchStoresNoMorePositions() {
+        World world = world(1);
+        sleep(world, "first");
+        sleep(world, "a");
+        Client publisher = world.connected("p");
+        for (int i = 0; i < TOPICS; i++) {
+            publisher.publish("t" + i + "/other", "x", 1);
+        }
+        publisher.publish("t1/a", "mine", 1);
+        world.run(2 * PositionTables.RENEW_MILLIS);
+        sleep(world, "renews");
+
+        world.connected("a", false, FOR_EVER, 1).close(End.NORMAL);
+        world.run(100);
+        SavedPositions saved =
+                world.registry.log().with("default/a", StoredSession::savedPositions);
+        assertThat(saved.explicit()).isEmpty();
+        Client returned = connect(world, "a");
+        world.run(100);
+        assertThat(returned.payloads()).containsExactly("mine");
+    }
+
+    @Test
     void withLowMemoryOnlyNewSessionsAndSubscriptionsAreRefused() {
         World world = world(1);
         sleep(world, "a");
@@ -149,7 +172,7 @@ class PositionTablesTest {
 
         void run() {
             for (int step = 0; step < 60; step++) {
-                switch (random.nextInt(12)) {
+                switch (random.nextInt(14)) {
                     case 0, 1, 2 -> publish();
                     case 3, 4 -> changeFilter();
                     case 5, 6 -> disconnect();
@@ -157,6 +180,7 @@ class PositionTablesTest {
                     case 8 -> world.run(random.nextInt(3) * PositionTables.RENEW_MILLIS + 1_000);
                     case 9 -> sleep(world, "other" + step);
                     case 10 -> world.topics.add("t" + topics++, 2);
+                    case 11, 12 -> visitBriefly();
                     default -> restart();
                 }
             }
@@ -190,6 +214,19 @@ class PositionTablesTest {
                 filters.remove(filter);
                 caughtUp.unsubscribe(filter);
             }
+        }
+
+        /** Takes at most two messages, and leaves while it is behind. */
+        private void visitBriefly() {
+            disconnect();
+            publish();
+            publish();
+            client = world.connected("s", false, FOR_EVER, 2);
+            client.answers = false;
+            if (random.nextBoolean()) {
+                world.run(1);
+            }
+            disconnect();
         }
 
         private Client connected() {

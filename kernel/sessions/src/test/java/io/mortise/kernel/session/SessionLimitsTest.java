@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Sessions.Will;
 
 import org.jspecify.annotations.Nullable;
@@ -88,5 +89,47 @@ class SessionLimitsTest {
         world.run(100);
         assertThat(publisher.session().publishable()).isTrue();
         assertThat(publisher.answered).isEqualTo(1 + sent);
+    }
+
+    @Test
+    void sessionsOverManyPartitionsResumeInTurns() {
+        int atOnce = 32;
+        List<Client> clients = returnTogether(atOnce, 3 * atOnce);
+        assertThat(clients).filteredOn(Client::connected).hasSize(atOnce);
+
+        clients.stream().filter(Client::connected).forEach(client -> client.session().start());
+        world.run(100);
+        assertThat(clients).filteredOn(Client::connected).hasSize(2 * atOnce);
+
+        world.run(3_000);
+        assertThat(clients).as("the turns of slow clients have ended").allMatch(Client::connected);
+    }
+
+    @Test
+    void withLowMemoryASessionIsRefusedIfItsTurnDoesNotCome() {
+        List<Client> clients = returnTogether(32, 33);
+        world.memoryIsLow = true;
+        world.run(9_000);
+        assertThat(clients.getLast().refusedFor()).isEqualTo(Reason.BUSY);
+
+        clients.getFirst().close(End.NORMAL);
+        assertThat(world.connected("s32", false, 3600, 1).session().present()).isTrue();
+    }
+
+    /** Reconnects wildcard sessions without starting their delivery. */
+    private List<Client> returnTogether(int atOnce, int sessions) {
+        for (int i = 0; i < sessions; i++) {
+            Client client = world.connected("s" + i, false, 3600, 1);
+            client.subscribe("+/" + i, 1);
+            client.close(End.NORMAL);
+        }
+        world.topics.add("t", ResumeThrottle.MAX_PARTITIONS / atOnce);
+        world.run(100);
+        List<Client> clients =
+                IntStream.range(0, sessions)
+                        .mapToObj(i -> world.connect("s" + i, false, 3600, 1, null))
+                        .toList();
+        world.run(100);
+        return clients;
     }
 }

@@ -1,0 +1,140 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.session;
+
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topic;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Makes sessions that may match in many partitions take turns when they return. Such a session
+ * needs a reader for each partition that has changed until it has searched that partition, so a
+ * fleet that returns at once would exhaust the heap. Any thread.
+ */
+final class ResumeThrottle {
+    /** The partitions of all sessions that have a permit. One session may exceed it. */
+    static final int MAX_PARTITIONS = 16_384;
+
+    /** A session gives its permit back when it is behind in no more partitions than this. */
+    static final int FREE_PARTITIONS = 8;
+
+    /** After this time a slow client's readers count as ordinary state in the memory budget. */
+    private static final long PERMIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Less than the time after which a listener closes a client that is not connected yet. */
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    private static final Refusal BUSY =
+            new Refusal(
+                    Reason.BUSY,
+                    "too many sessions with filters over many topics are resuming; connect again");
+
+    private final DeliveryServices services;
+
+    // Guarded by this.
+    private final SequencedSet<Permit> waiting = new LinkedHashSet<>();
+    private final SequencedSet<Permit> held = new LinkedHashSet<>();
+    private long heldPartitions;
+
+    ResumeThrottle(DeliveryServices services) {
+        this.services = services;
+    }
+
+    /**
+     * Requests a permit, or returns null if the session needs none.
+     *
+     * @param callback called once on any thread, possibly before this returns: with null when the
+     *     permit is granted, else with a refusal
+     */
+    @Nullable Registration request(
+            TenantId tenant, ResumedState session, Consumer<@Nullable Refusal> callback) {
+        int partitions = partitions(tenant, session);
+        if (partitions <= PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE) {
+            return null;
+        }
+        Permit permit = new Permit(partitions, callback);
+        synchronized (this) {
+            waiting.add(permit);
+        }
+        advance();
+        return permit;
+    }
+
+    /** Returns an upper bound for the partitions in which a session may be behind. */
+    private int partitions(TenantId tenant, ResumedState session) {
+        return session.hasImplicitPositions()
+                ? services.topics().all(tenant).stream()
+                        .filter(topic -> !topic.internal())
+                        .mapToInt(Topic::partitionCount)
+                        .sum()
+                : session.positions().explicit().size();
+    }
+
+    /** Expires permits, grants those that fit, and ends long waits. Also called periodically. */
+    void advance() {
+        List<Permit> granted = new ArrayList<>();
+        List<Permit> refused = new ArrayList<>();
+        synchronized (this) {
+            long now = services.clock().nanoTime();
+            while (!held.isEmpty()
+                    && now - held.getFirst().sinceNanos > PERMIT_NANOS
+                    && !services.memory().isFull()) {
+                heldPartitions -= held.removeFirst().partitions;
+            }
+            while (!waiting.isEmpty()
+                    && (held.isEmpty()
+                            || heldPartitions + waiting.getFirst().partitions <= MAX_PARTITIONS)) {
+                Permit next = waiting.removeFirst();
+                next.sinceNanos = now;
+                heldPartitions += next.partitions;
+                held.add(next);
+                granted.add(next);
+            }
+            while (!waiting.isEmpty() && now - waiting.getFirst().sinceNanos > MAX_WAIT_NANOS) {
+                refused.add(waiting.removeFirst());
+            }
+        }
+        granted.forEach(permit -> permit.callback.accept(null));
+        refused.forEach(permit -> permit.callback.accept(BUSY));
+    }
+
+    private final class Permit implements Registration {
+        final int partitions;
+        final Consumer<@Nullable Refusal> callback;
+
+        /** When it was requested, and later when it was granted. */
+        long sinceNanos = services.clock().nanoTime();
+
+        Permit(int partitions, Consumer<@Nullable Refusal> callback) {
+            this.partitions = partitions;
+            this.callback = callback;
+        }
+
+        @Override
+        public void close() {
+            synchronized (ResumeThrottle.this) {
+                if (!held.remove(this)) {
+                    return;
+                }
+                heldPartitions -= partitions;
+                if (waiting.isEmpty()) {
+                    return;
+                }
+            }
+            // Not on this stack: a callback may close its own permit at once.
+            services.scheduler().execute(ResumeThrottle.this::advance);
+        }
+    }
+}

@@ -55,6 +55,12 @@ public final class LogScan implements LogCursor.Reader {
          */
         void record(
                 @Nullable String key, @Nullable ByteBuf value, RecordCursor record, long offset);
+
+        /**
+         * Called after the records of one read. Values of the broker's batches are valid until
+         * then.
+         */
+        default void endOfRead() {}
     }
 
     /** Hears of offsets that are damaged, between the records on both sides. */
@@ -137,6 +143,7 @@ public final class LogScan implements LogCursor.Reader {
             for (FetchedBatches.Part part : batches.parts()) {
                 show(((FetchedBatches.Memory) part).bytes(), from);
             }
+            visitor.endOfRead();
         }
         if (next <= from) {
             done.accept(null);

@@ -192,9 +192,7 @@ public final class StateLog<V> {
         return ready.thenCompose(
                 created -> {
                     topic = created;
-                    CompletableFuture<?>[] loads =
-                            shards.stream().map(replay::load).toArray(CompletableFuture[]::new);
-                    return CompletableFuture.allOf(loads);
+                    return replay.loadAll();
                 });
     }
 

@@ -4,6 +4,7 @@
 package io.mortise.kernel.state;
 
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.record.RecordCursor;
 import io.mortise.kernel.state.StateLog.Shard;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Remedy;
@@ -17,8 +18,11 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -26,6 +30,9 @@ import java.util.function.Consumer;
 final class StateReplay<V> {
     private static final Logger LOG = LoggerFactory.getLogger(StateReplay.class);
     private static final long RETRY_NANOS = 20_000_000L;
+
+    /** More would keep the JIT compiler and the health route from the cores of a small machine. */
+    private static final int CONCURRENT_SHARDS = 2;
 
     /** Until a shard is read again whose disk has failed. */
     private static final long PATIENCE_NANOS = 2_000_000_000L;
@@ -56,8 +63,19 @@ final class StateReplay<V> {
         this.appends = appends;
     }
 
+    /** Completes when all shards are loaded. */
+    CompletableFuture<Void> loadAll() {
+        CompletableFuture<?>[] lanes = new CompletableFuture<?>[CONCURRENT_SHARDS];
+        Arrays.fill(lanes, CompletableFuture.completedFuture(null));
+        for (Shard<V> shard : log.shards()) {
+            int lane = shard.index % lanes.length;
+            lanes[lane] = lanes[lane].thenCompose(_ -> load(shard));
+        }
+        return CompletableFuture.allOf(lanes);
+    }
+
     /** Completes when all states of the shard are there; if another node leads it, without any. */
-    CompletableFuture<Void> load(Shard<V> shard) {
+    private CompletableFuture<Void> load(Shard<V> shard) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (sleeping == null) {
             load(shard, done);
@@ -93,13 +111,7 @@ final class StateReplay<V> {
                         partition,
                         services.scheduler(),
                         shard.end,
-                        (key, value, header, offset) -> {
-                            replay(shard, losses, key, value, offset);
-                            shard.end = offset + 1;
-                            if (sleeping != null) {
-                                sleeping.replayed(shard, partition);
-                            }
-                        },
+                        new Records(shard, partition, losses),
                         (from, to) -> lost(shard, losses, from, to),
                         failure -> loaded(shard, epoch, losses, done, failure))
                 .start();
@@ -164,29 +176,69 @@ final class StateReplay<V> {
         }
     }
 
-    private void replay(
-            Shard<V> shard,
-            ReplayLosses losses,
-            @Nullable String key,
-            @Nullable ByteBuf value,
-            long offset) {
-        if (key == null) {
-            return;
+    private record Entry(String name, int slot, @Nullable ByteBuf value, long offset) {}
+
+    /**
+     * Replays the records of each read, except for changes that a later whole state in it replaces.
+     */
+    private final class Records implements LogScan.Visitor {
+        private final Shard<V> shard;
+        private final Partition partition;
+        private final ReplayLosses losses;
+        private final List<Entry> entries = new ArrayList<>();
+        private final Map<String, Long> lastWholeOffsets = new HashMap<>();
+
+        Records(Shard<V> shard, Partition partition, ReplayLosses losses) {
+            this.shard = shard;
+            this.partition = partition;
+            this.losses = losses;
         }
-        if (value != null && !StateRecords.readable(value)) {
-            losses.foreign(log.name(), value.isReadable() ? value.getByte(value.readerIndex()) : 0);
-            return;
+
+        @Override
+        public void record(
+                @Nullable String key, @Nullable ByteBuf value, RecordCursor record, long offset) {
+            if (key == null) {
+                return;
+            }
+            if (value != null && !StateRecords.readable(value)) {
+                losses.foreign(
+                        log.name(), value.isReadable() ? value.getByte(value.readerIndex()) : 0);
+                return;
+            }
+            int slot = StateRecords.slot(key);
+            entries.add(new Entry(StateRecords.name(key), slot, value, offset));
+            if (slot < 0) {
+                lastWholeOffsets.put(key, offset);
+            }
         }
-        counters.replayed.add(1);
-        String name = StateRecords.name(key);
-        if (sleeping != null) {
-            sleeping.with(shard, name, state -> state); // it is about to change
+
+        @Override
+        public void endOfRead() {
+            counters.replayed.add(entries.size());
+            for (Entry entry : entries) {
+                if (entry.slot < 0
+                        || entry.offset > lastWholeOffsets.getOrDefault(entry.name, -1L)) {
+                    apply(entry);
+                }
+                shard.end = entry.offset + 1;
+                if (sleeping != null) {
+                    sleeping.replayed(shard, partition);
+                }
+            }
+            entries.clear();
+            lastWholeOffsets.clear();
         }
-        shard.lock.lock();
-        try {
-            replay(shard, losses, name, StateRecords.slot(key), value, offset);
-        } finally {
-            shard.lock.unlock();
+
+        private void apply(Entry entry) {
+            if (sleeping != null) {
+                sleeping.with(shard, entry.name, state -> state); // it is about to change
+            }
+            shard.lock.lock();
+            try {
+                replay(shard, losses, entry.name, entry.slot, entry.value, entry.offset);
+            } finally {
+                shard.lock.unlock();
+            }
         }
     }
 

@@ -14,6 +14,10 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
 import io.mortise.tests.smoke.LogLines;
 
 import org.jspecify.annotations.Nullable;
@@ -27,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Access that the operator takes away is gone, as MQTT clients see it. */
@@ -204,6 +209,35 @@ final class RevokedAccessTest {
         log.await("(allow User:ann all on topic 'hr')");
         log.await("The password or signing secret of user 'ann' differs");
         assertThat(publish("ann:old", "hr/a")).isEqualTo("published");
+    }
+
+    @Test
+    void theLogNamesAFilterThatAnEarlierReleaseStoredAsALiteral() throws Exception {
+        // What 0.3.0 made of the rule below. The validator refuses such a rule today.
+        var literal =
+                AccessRule.of(
+                        TenantId.DEFAULT,
+                        AccessRule.Effect.ALLOW,
+                        "User:*",
+                        "*",
+                        ResourceType.TOPIC,
+                        AccessRule.PatternType.LITERAL,
+                        "plant/#",
+                        Operation.ALL);
+        broker =
+                EmbeddedBroker.builder(folder.resolve("data"))
+                        .plugins("storage-segment")
+                        .users(new UsersFile(List.of(), List.of(literal)))
+                        .start();
+
+        restart(
+                "",
+                "rules: [{principal: 'User:*', pattern: 'new/#'}, {principal: 'User:*', pattern:"
+                        + " 'plant/#'}]");
+
+        assertThat(log.await("takes effect now")).contains("on topic 'plant/#'", "0.3.0");
+        command("topic create plant");
+        assertThat(publish("", "plant/a")).isEqualTo("published");
     }
 
     @Test

@@ -18,14 +18,17 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * Makes the salt and the iteration count that SCRAM shows for an unknown user name. Users have
  * different iteration counts and salt formats, depending on the tool that set their password. Each
- * unknown name imitates one real user, so that the answer does not tell whether the name exists.
+ * unknown name imitates one real user, so that the answer does not tell whether the name exists
+ * (ADR 66).
  */
 final class DecoyScramKeys {
     private static final int DEFAULT_SALT_BYTES = 16;
+    private static final String SHARED = "all mechanisms";
 
     /** Kafka's tools write the salt as a number in this radix. */
     private static final int TEXT_SALT_RADIX = 36;
@@ -37,23 +40,44 @@ final class DecoyScramKeys {
     record Challenge(byte[] salt, int iterations) {}
 
     /**
-     * @param nameHash a keyed hash of the name, at least 32 bytes
+     * @param nameHash returns a keyed hash of the name and the given purpose
      * @param defaultIterations used while no user has keys for the mechanism
      */
     Challenge challenge(
-            MetadataImage image, ScramMechanism mechanism, byte[] nameHash, int defaultIterations) {
+            MetadataImage image,
+            ScramMechanism mechanism,
+            Function<String, byte[]> nameHash,
+            int defaultIterations) {
         List<ScramKeys> real = realKeys(image, mechanism);
         if (real.isEmpty()) {
-            return new Challenge(Arrays.copyOf(nameHash, DEFAULT_SALT_BYTES), defaultIterations);
+            return new Challenge(expand(nameHash, SHARED, DEFAULT_SALT_BYTES), defaultIterations);
         }
         // A position in a sorted list, so that a new user changes the answer for few names.
-        int position = ByteBuffer.wrap(nameHash).getInt(nameHash.length - Integer.BYTES);
+        int position = ByteBuffer.wrap(nameHash.apply("position")).getInt();
         ScramKeys model = real.get((int) (Integer.toUnsignedLong(position) * real.size() >>> 32));
-        byte[] source =
-                new String(model.salt(), ISO_8859_1).matches("[0-9a-z]+")
-                        ? new BigInteger(1, nameHash).toString(TEXT_SALT_RADIX).getBytes(ISO_8859_1)
-                        : nameHash;
-        return new Challenge(Arrays.copyOf(source, model.salt().length), model.iterations());
+        return new Challenge(saltLike(model.salt(), mechanism, nameHash), model.iterations());
+    }
+
+    private static byte[] saltLike(
+            byte[] model, ScramMechanism mechanism, Function<String, byte[]> nameHash) {
+        // The broker uses one salt for all mechanisms, and clients make one for each.
+        String purpose = model.length == DEFAULT_SALT_BYTES ? SHARED : mechanism.saslName();
+        byte[] salt = expand(nameHash, purpose, model.length);
+        if (new String(model, ISO_8859_1).matches("[0-9a-z]+")) {
+            String digits = new BigInteger(1, salt).toString(TEXT_SALT_RADIX);
+            return Arrays.copyOf(digits.getBytes(ISO_8859_1), model.length);
+        }
+        return salt;
+    }
+
+    /** A client's salt can be longer than one hash. */
+    private static byte[] expand(Function<String, byte[]> nameHash, String purpose, int length) {
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        while (bytes.hasRemaining()) {
+            byte[] block = nameHash.apply(purpose + " " + bytes.position());
+            bytes.put(block, 0, Math.min(block.length, bytes.remaining()));
+        }
+        return bytes.array();
     }
 
     @SuppressWarnings("ReferenceEquality") // A table is immutable: the same one has not changed.

@@ -25,6 +25,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -125,7 +126,8 @@ final class Proofs {
             StoredCredential stored = stored(user(claimed));
             ScramKeys keys = stored == null ? null : stored.keys(mechanism);
             // Made for every name, so that the time of the answer does not depend on the name.
-            byte[] nameHash = logins.remembered().mac(user(claimed).name());
+            Function<String, byte[]> nameHash =
+                    purpose -> logins.remembered().mac(purpose + ":" + user(claimed).name());
             var decoy = decoys.challenge(metadata.image(), mechanism, nameHash, usualIterations);
             this.salt = keys == null ? decoy.salt() : keys.salt();
             this.iterations = keys == null ? decoy.iterations() : keys.iterations();

@@ -25,10 +25,12 @@ import org.junit.jupiter.api.Test;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 final class ProofsTest extends SecurityFixture {
     // RFC 2202, the second case of HMAC-SHA1.
@@ -122,6 +124,26 @@ final class ProofsTest extends SecurityFixture {
         assertThat(IntStream.range(0, 50).mapToObj(i -> scram("stranger-" + i)))
                 .map(login -> login.iterations() + "/" + login.salt().length)
                 .containsOnly("4096/25", "8192/16");
+    }
+
+    @Test
+    void aLongDecoySaltIsNeitherPaddedNorSharedBetweenMechanisms() {
+        List<ScramKeys> keys =
+                Stream.of(ScramMechanism.values())
+                        .map(it -> ScramKeys.ofPassword(it, 4_096, new byte[64], SIGNED))
+                        .toList();
+        done(
+                users.update(
+                        TenantId.DEFAULT, "long-salts", _ -> new StoredCredential("", keys, null)));
+
+        byte[] salt = scram("stranger").salt();
+
+        assertThat(salt).hasSize(64).isEqualTo(scram("stranger").salt());
+        assertThat(Arrays.copyOfRange(salt, 32, 64))
+                .isNotEqualTo(new byte[32])
+                .isNotEqualTo(Arrays.copyOf(salt, 32));
+        ScramLogin other = security.scram(claimed("stranger"), ScramMechanism.SHA_512);
+        assertThat(Objects.requireNonNull(other).salt()).hasSize(64).isNotEqualTo(salt);
     }
 
     private void storeKeys(String name, int iterations, byte[] salt) {

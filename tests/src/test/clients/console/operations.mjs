@@ -40,6 +40,34 @@ export async function anOpenTransaction() {
   await screenshot("storage");
 }
 
+/** The broker's answers are altered, because this one must stay usable. AlarmsTest raises the real alarms. */
+export async function aBrokerInTrouble(name) {
+  const alarms = ["disk-full", "write-failed", "memory-pressure", "plugin-failed"].map((it) => ({
+    name: it,
+    message: `cause of ${it} ${name}`,
+  }));
+  const alter = (resource, change) =>
+    page.route(`**/api/v1/${resource}`, async (route) => {
+      const json = await (await route.fetch()).json();
+      await route.fulfill({ json: { ...json, ...change(json) } });
+    });
+  try {
+    await open("tenants");
+    await alter("health", () => ({ alarms }));
+    await alter("storage", ({ directories }) => ({ directories: directories.map((it) => ({ ...it, full: true })) }));
+    await open("storage");
+    for (const alarm of alarms) await asText(alarm.message, row(alarm.name));
+    await see(/^full$/);
+    await open("overview");
+    await see("degraded");
+    for (const alarm of alarms) await see(`${alarm.name}: cause of ${alarm.name}`);
+    await page.route("**/api/v1/health", (route) => route.abort());
+    await see("no answer");
+  } finally {
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+  }
+}
+
 export async function routing(name) {
   await open("exchanges");
   await asText(name);

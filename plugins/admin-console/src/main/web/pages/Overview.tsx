@@ -22,13 +22,17 @@ const TOPICS_SHOWN = 6;
 
 export function Overview() {
   const statistics = useStatistics(SECONDS);
-  const health = useResource<Health>("/health").data;
+  const { data: health, error } = useResource<Health>("/health");
   const cluster = useResource<Cluster>("/cluster", {}, 0).data;
   const troubles = health ? [...health.waitingFor, ...health.alarms.map((it) => `${it.name}: ${it.message}`)] : [];
-  const state = health && (
-    <Badge tone={troubles.length ? "warning" : "good"}>
-      {!health.ready ? "not ready" : troubles.length ? "degraded" : "healthy"}
-    </Badge>
+  const state = error ? (
+    <Badge tone="bad">no answer</Badge>
+  ) : (
+    health && (
+      <Badge tone={troubles.length ? "warning" : "good"}>
+        {!health.ready ? "not ready" : troubles.length ? "degraded" : "healthy"}
+      </Badge>
+    )
   );
   return (
     <Page

@@ -424,6 +424,7 @@ final class ConsoleTest {
             browser.step("anOpenTransaction");
             slow.commitTransaction();
         }
+        browser.step("aBrokerInTrouble", NAME);
 
         Mqtt5BlockingClient mqtt = clients.mqtt("keeper");
         mqtt.connect();

@@ -7,6 +7,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.protocol.Audit;
 import io.mortise.spi.runtime.Scheduler;
@@ -70,14 +71,7 @@ public final class AdminRouter implements Administration {
         this.security = security;
         this.health = health;
         this.metrics = metrics;
-        route(
-                "GET",
-                "/health",
-                Right.JUDGED_BY_HANDLER,
-                call ->
-                        call.allows(Operation.DESCRIBE, ResourceType.CLUSTER, CallerRights.BROKER)
-                                ? health()
-                                : publicHealth());
+        route("GET", "/health", Right.JUDGED_BY_HANDLER, call -> healthFor(call.rights()));
         route("GET", "/openapi.json", Right.JUDGED_BY_HANDLER, _ -> OpenApiDocument.read());
         logins.addRoutes(this);
         audit.addRoutes(this);
@@ -116,6 +110,10 @@ public final class AdminRouter implements Administration {
 
     @Override
     public CompletionStage<Response> handle(Caller caller, Request request) {
+        if (request.method().equals("GET") && request.path().equals(ROOT + "/health")) {
+            // It never blocks, and must answer while other requests occupy every slot and thread.
+            return CompletableFuture.completedFuture(AdminJson.ok(healthFor(rights(caller))));
+        }
         CompletableFuture<Response> answer = new CompletableFuture<>();
         if (running.incrementAndGet() > MAX_AT_ONCE) {
             running.decrementAndGet();
@@ -285,6 +283,16 @@ public final class AdminRouter implements Administration {
     @Override
     public Health publicHealth() {
         return PublicHealth.of(health());
+    }
+
+    private Health healthFor(CallerRights rights) {
+        boolean operator =
+                rights.allow(
+                        TenantId.DEFAULT,
+                        Operation.DESCRIBE,
+                        ResourceType.CLUSTER,
+                        CallerRights.BROKER);
+        return operator ? health() : publicHealth();
     }
 
     @Override

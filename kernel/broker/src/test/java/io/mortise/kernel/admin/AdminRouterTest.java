@@ -172,6 +172,24 @@ final class AdminRouterTest {
         return AdminJson.MAPPER.readTree(text);
     }
 
+    @Test
+    void healthAnswersWhileOtherRequestsOccupyEverySlot() throws Exception {
+        var release = new CompletableFuture<Object>();
+        router.route("GET", "/stuck", Right.JUDGED_BY_HANDLER, _ -> release.join());
+        var stuck = new Request("GET", "/api/v1/stuck", Map.of(), null, new byte[0]);
+        try {
+            CompletableFuture<Response> last;
+            do {
+                last = router.handle(stuck).toCompletableFuture();
+            } while (!last.isDone());
+            assertThat(last.join().body()).asString().contains("BUSY");
+
+            assertThat(call(200, "GET", "/health", "").path("live").asBoolean()).isTrue();
+        } finally {
+            release.complete(Map.of());
+        }
+    }
+
     private void refused(int status, String method, String path, String body, String... words)
             throws Exception {
         assertThat(call(status, method, path, body).path("message").asText()).contains(words);

@@ -18,14 +18,16 @@ import java.util.Map;
 /**
  * The log directories that this node ever had, in {@code directories}: a {@link SmallFile} with
  * magic {@code MPDS}: count 4, each id and path (length 2, UTF-8). One that is known is never made
- * anew. One thread at a time; may block.
+ * anew. Any thread. Only {@link #note} blocks, because the health route reads this class.
  */
 final class KnownDirectories {
     private static final int MAGIC = 0x4D504453;
     private static final int VERSION = 1;
 
     private final SmallFile file;
-    private final Map<String, String> pathsById = new LinkedHashMap<>();
+
+    /** Replaced as a whole after construction. */
+    private volatile Map<String, String> pathsById = new LinkedHashMap<>();
 
     /**
      * Reads what is known.
@@ -55,12 +57,12 @@ final class KnownDirectories {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    synchronized boolean isEmpty() {
+    boolean isEmpty() {
         return pathsById.isEmpty();
     }
 
     /** What was last at a path; null if nothing. */
-    synchronized @Nullable String idAt(String path) {
+    @Nullable String idAt(String path) {
         String last = null;
         for (Map.Entry<String, String> entry : pathsById.entrySet()) {
             last = entry.getValue().equals(path) ? entry.getKey() : last;
@@ -69,7 +71,7 @@ final class KnownDirectories {
     }
 
     /** Where a directory was last; null if it is not known. */
-    synchronized @Nullable String pathOf(String id) {
+    @Nullable String pathOf(String id) {
         return pathsById.get(id);
     }
 
@@ -78,20 +80,13 @@ final class KnownDirectories {
         if (path.equals(pathsById.get(id))) {
             return;
         }
-        String before = pathsById.put(id, path);
-        try {
-            file.write(encode());
-        } catch (IOException failed) {
-            if (before == null) {
-                pathsById.remove(id);
-            } else {
-                pathsById.put(id, before);
-            }
-            throw failed;
-        }
+        Map<String, String> changed = new LinkedHashMap<>(pathsById);
+        changed.put(id, path);
+        file.write(encode(changed));
+        pathsById = changed;
     }
 
-    private byte[] encode() {
+    private static byte[] encode(Map<String, String> pathsById) {
         int size = Integer.BYTES;
         for (Map.Entry<String, String> entry : pathsById.entrySet()) {
             size += 2 * Short.BYTES + bytes(entry.getKey()).length + bytes(entry.getValue()).length;

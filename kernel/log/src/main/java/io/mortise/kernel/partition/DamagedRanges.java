@@ -84,6 +84,11 @@ final class DamagedRanges {
         }
     }
 
+    /** Returns the logs in which damage has been found. */
+    List<LogId> logs() {
+        return List.copyOf(ranges.keySet());
+    }
+
     /** All that is known, in order. */
     List<DamagedRange> all() {
         var all = new TreeMap<String, List<DamagedRange>>();

@@ -371,12 +371,12 @@ public final class LogHost implements AutoCloseable {
 
     /** What readers found damaged, of logs that are open and still hold it. */
     public List<DamagedRange> damaged() {
-        logs.forEach(
-                (id, log) -> {
-                    if (log.storage() != null) {
-                        context.damage().keep(id, log.logStartOffset(), log.logEndOffset());
-                    }
-                });
+        for (LogId id : context.damage().logs()) {
+            PartitionLog log = logs.get(id);
+            if (log != null && log.storage() != null) {
+                context.damage().keep(id, log.logStartOffset(), log.logEndOffset());
+            }
+        }
         return context.damage().all();
     }
 
@@ -524,7 +524,7 @@ public final class LogHost implements AutoCloseable {
                 log.status().expireProducers(now - context.options().producerExpiryMillis());
                 log.trimming().retain(now);
             } catch (RuntimeException e) {
-                LOG.error("{}: retention failed", log.logId(), e);
+                LOG.error("{}: retention failed", log, e);
             }
         }
     }

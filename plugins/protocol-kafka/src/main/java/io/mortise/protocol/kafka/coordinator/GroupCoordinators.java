@@ -36,7 +36,7 @@ public final class GroupCoordinators implements AutoCloseable {
     private final GroupConfigs configs;
     private final Map<TenantId, TenantGroups> started = new HashMap<>();
     private final Map<TenantId, Boolean> starting = new HashMap<>();
-    private boolean ready;
+    private volatile boolean ready;
     private boolean closed;
 
     /** Starts nothing, but the coordinator of the default tenant if it has had groups before. */
@@ -113,7 +113,11 @@ public final class GroupCoordinators implements AutoCloseable {
      * client's first group starts later takes nothing from those who are served: its clients ask
      * again.
      */
-    public synchronized boolean ready() {
+    public boolean ready() {
+        return ready || checkReady(); // The health route must not wait for the lock.
+    }
+
+    private synchronized boolean checkReady() {
         if (!ready) {
             ready = starting.isEmpty() && started.values().stream().allMatch(TenantGroups::loaded);
         }

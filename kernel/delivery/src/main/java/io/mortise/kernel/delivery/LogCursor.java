@@ -151,10 +151,7 @@ public final class LogCursor implements ReadCallback {
         if (!failing && refusal.reason() != Reason.OFFSET_OUT_OF_RANGE) {
             failing = true;
             LOG.warn(
-                    "{}: cannot be read at offset {}; trying again: {}",
-                    partition.logId(),
-                    asked,
-                    refusal);
+                    "{}: cannot be read at offset {}; trying again: {}", partition, asked, refusal);
         }
     }
 }

@@ -363,6 +363,15 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         public void deleted(Topic topic) {
             Holding now = holding;
             if (now != null) {
+                long held = now.index().size(topic.id());
+                if (held > 0) {
+                    LOG.warn(
+                            "Topic '{}' of tenant '{}' was deleted with {} delayed or uncommitted"
+                                    + " messages",
+                            topic.name(),
+                            topic.tenant().name(),
+                            held);
+                }
                 now.dropOfDeletedTopics();
             }
         }

@@ -175,11 +175,13 @@ final class Outlet {
     }
 
     private void build(Map<Long, Stored> found) {
-        if (found.size() < batch.size()) {
+        Topic topic = holding.topic(partition);
+        if (found.size() < batch.size() && topic != null) {
             LOG.error(
-                    "{} held messages for {} are damaged and lost",
+                    "{} held messages for topic '{}' partition {} are damaged and lost",
                     batch.size() - found.size(),
-                    partition);
+                    topic.name(),
+                    partition.index());
         }
         if (found.isEmpty()) {
             done(0);
@@ -255,7 +257,10 @@ final class Outlet {
             default -> {
                 if (!warned) {
                     warned = true;
-                    LOG.warn("{}: messages that are due wait: {}", log.logId(), refusal);
+                    LOG.warn(
+                            "Cannot append due messages to {}; retrying: {}",
+                            log,
+                            refusal.message());
                 }
                 retryLater();
             }

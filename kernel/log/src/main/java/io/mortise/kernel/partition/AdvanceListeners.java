@@ -92,7 +92,7 @@ final class AdvanceListeners {
             try {
                 listener.advanced(partition);
             } catch (RuntimeException e) {
-                LOG.error("A listener of {} failed", partition.logId(), e);
+                LOG.error("A listener of {} failed", partition, e);
             }
         }
 

@@ -208,7 +208,7 @@ final class LogControl {
         if (tries < most) {
             LOG.warn("{}: cannot be opened, try {} of {}", log, tries, most, cause);
         } else if (tries == most) {
-            LOG.error("{}: cannot be opened; it is tried on, and not told any more", id, cause);
+            LOG.error("{}: cannot be opened; further attempts are not logged", log, cause);
         }
         leadership.withoutStorage(cannotOpen(reason, cause));
         context.scheduler().schedule(() -> again(epoch), delayNanos(tries));
@@ -357,7 +357,7 @@ final class LogControl {
             context.damage().forget(id);
             new PlaceFile(context.files(), id).delete();
         } catch (IOException e) {
-            throw new UncheckedIOException(id + " cannot be deleted", e);
+            throw new UncheckedIOException(log + " cannot be deleted", e);
         } finally {
             lock.unlock();
         }
@@ -431,7 +431,7 @@ final class LogControl {
         try {
             stateFile.write(state);
         } catch (IOException e) {
-            LOG.warn("{}: the state cannot be written; the next opening replays more", id, e);
+            LOG.warn("{}: the state cannot be written; the next opening replays more", log, e);
         }
     }
 

@@ -54,7 +54,7 @@ final class LogDeletions {
                 deleteNow(hosted, id);
             }
         } catch (IOException e) {
-            LOG.error("{}: is deleted, but where its log is cannot be told", id, e);
+            LOG.error("{} is deleted, but the directory of its log {} is unknown", log, id, e);
         }
     }
 

@@ -45,7 +45,7 @@ final class LogTrimming {
         control.lock.lock();
         try {
             if (!open.equals(control.storage())) {
-                throw new IllegalStateException(id + " is closed or was opened again");
+                throw new IllegalStateException(log + " is closed or was opened again");
             }
             open.replace(from, to, batches);
         } catch (LogFailedException e) {
@@ -63,7 +63,7 @@ final class LogTrimming {
             GenerationChain open = control.storage();
             return open == null ? log.unavailable() : advanceStart(open, offset);
         } catch (IOException e) {
-            LOG.error("{}: start cannot be advanced to {}", id, offset, e);
+            LOG.error("{}: start cannot be advanced to {}", log, offset, e);
             return new Refusal(
                     Reason.STORAGE_FAILED,
                     log.label() + ": cannot delete records; the broker's log shows the cause");

@@ -139,7 +139,10 @@ final class RetentionHolds {
             if (failure == null) {
                 moveTo(to);
             } else {
-                LOG.warn("{}: what retention lets go was not rescued", partition.logId(), failure);
+                LOG.warn(
+                        "{}: cannot copy the messages that queues need, so retention waits",
+                        partition,
+                        failure);
             }
             rescuing.set(false);
             if (failure == null) {
@@ -152,7 +155,7 @@ final class RetentionHolds {
                     .whenComplete(
                             (_, e) -> {
                                 if (e != null) {
-                                    LOG.warn("{}: a holder failed", partition.logId(), e);
+                                    LOG.warn("{}: a holder failed", partition, e);
                                 }
                             });
         }

@@ -29,12 +29,18 @@ abstract class BrokerCommand implements Callable<Integer> {
             description = "Data directory of the broker (default: MORTISE_DATA, or ./data).")
     private @Nullable Path data;
 
+    @Option(
+            names = "--tenant",
+            paramLabel = "NAME",
+            description = "For what belongs to a tenant: its name, as in 'mortise tenant list'.")
+    private @Nullable String tenant;
+
     /** Asks and prints. */
     abstract void run(ControlClient broker);
 
     @Override
     public final Integer call() {
-        run(new ControlClient(directory()));
+        run(new ControlClient(directory(), tenant));
         return 0;
     }
 

@@ -29,9 +29,14 @@ final class ControlClient {
     private static final String ROOT = "/api/v1";
 
     private final Path data;
+    private final @Nullable String tenant;
 
-    ControlClient(Path data) {
+    /**
+     * @param tenant of every request; null for the default one
+     */
+    ControlClient(Path data, @Nullable String tenant) {
         this.data = data;
+        this.tenant = tenant;
     }
 
     JsonNode get(String path) {
@@ -74,7 +79,7 @@ final class ControlClient {
             OutputStream out = Channels.newOutputStream(connection);
             String head =
                     "%s %s%s HTTP/1.1\r\nHost: mortise\r\nContent-Length: %d\r\n\r\n"
-                            .formatted(method, ROOT, path, length);
+                            .formatted(method, ROOT, inTenant(path), length);
             out.write(head.getBytes(StandardCharsets.US_ASCII));
             body.transferTo(out);
             return answer(new BufferedInputStream(Channels.newInputStream(connection)));
@@ -82,6 +87,15 @@ final class ControlClient {
             throw CommandFailure.refused(
                     "the broker did not answer (" + broken.getMessage() + "): see its log");
         }
+    }
+
+    private String inTenant(String path) {
+        return tenant == null
+                ? path
+                : path
+                        + (path.contains("?") ? "&" : "?")
+                        + "tenant="
+                        + BrokerCommand.encoded(tenant);
     }
 
     private SocketChannel connect() {

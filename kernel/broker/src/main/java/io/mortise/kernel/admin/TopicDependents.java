@@ -119,14 +119,10 @@ public final class TopicDependents {
                         .formatted(topic.name(), why, howToForce(topic)));
     }
 
-    /**
-     * The command line reaches the default tenant only, which may have a topic of the same name.
-     */
     private static String howToForce(Topic topic) {
-        return topic.tenant().equals(TenantId.DEFAULT)
-                ? "run 'mortise topic delete %s --force'".formatted(topic.name())
-                : "force the deletion in the console, or with 'DELETE /api/v1/topics/%s?tenant=%s&force=true'"
-                        .formatted(topic.name(), topic.tenant().name());
+        String tenant =
+                topic.tenant().equals(TenantId.DEFAULT) ? "" : " --tenant " + topic.tenant().name();
+        return "run 'mortise topic delete %s%s --force'".formatted(topic.name(), tenant);
     }
 
     private String find(Topic topic) {

@@ -46,7 +46,7 @@ final class StatusCommand extends BrokerCommand {
         while (System.nanoTime() - deadline < 0) {
             try {
                 JsonNode health = broker.get("/health");
-                if (health.path("ready").asBoolean() || waitsForFailedPlugin(health)) {
+                if (health.path("ready").asBoolean() || !health.path("failedPlugins").isEmpty()) {
                     return health;
                 }
             } catch (CommandFailure notStartedYet) {
@@ -55,12 +55,6 @@ final class StatusCommand extends BrokerCommand {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
         return broker.get("/health");
-    }
-
-    private static boolean waitsForFailedPlugin(JsonNode health) {
-        return health.path("waitingFor")
-                .valueStream()
-                .anyMatch(it -> it.asText().contains("has failed"));
     }
 
     private void print(ControlClient broker, JsonNode health) {

@@ -159,20 +159,23 @@ public interface Administration {
      * @param waitingFor in plain words, per thing that is not ready
      * @param degraded in plain words, per thing that an operator must mend while the broker serves
      * @param alarms the same conditions as {@code degraded}, each with the name of its kind
+     * @param failedPlugins the ids of the failed plugins without which the broker cannot become
+     *     ready
      */
     record Health(
             boolean live,
             boolean ready,
             java.util.List<String> waitingFor,
             java.util.List<String> degraded,
-            java.util.List<Alarm> alarms) {
+            java.util.List<Alarm> alarms,
+            java.util.List<String> failedPlugins) {
         /** For conditions that have no names. */
         public Health(
                 boolean live,
                 boolean ready,
                 java.util.List<String> waitingFor,
                 java.util.List<String> degraded) {
-            this(live, ready, waitingFor, degraded, java.util.List.of());
+            this(live, ready, waitingFor, degraded, java.util.List.of(), java.util.List.of());
         }
 
         /** Of a broker where nothing is damaged. */

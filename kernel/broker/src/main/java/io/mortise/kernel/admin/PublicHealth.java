@@ -23,7 +23,8 @@ final class PublicHealth {
                 health.ready(),
                 health.waitingFor(),
                 alarms.stream().map(Alarm::message).toList(),
-                alarms);
+                alarms,
+                health.failedPlugins());
     }
 
     private static String message(Alarm alarm) {

@@ -59,15 +59,16 @@ final class Readiness {
     }
 
     boolean ready() {
-        return underWay().isEmpty() && missing().isEmpty();
+        return underWay().isEmpty() && missing(failedPlugins()).isEmpty();
     }
 
     Health health() {
         List<String> waitingFor = underWay();
-        waitingFor.addAll(missing());
+        List<String> failed = failedPlugins();
+        waitingFor.addAll(missing(failed));
         List<Alarm> active = alarms.get();
         List<String> degraded = active.stream().map(Alarm::message).toList();
-        return new Health(true, waitingFor.isEmpty(), waitingFor, degraded, active);
+        return new Health(true, waitingFor.isEmpty(), waitingFor, degraded, active, failed);
     }
 
     /** What becomes ready by itself. */
@@ -85,16 +86,25 @@ final class Readiness {
         return waitingFor;
     }
 
-    /** What somebody must mend before it serves. */
-    private List<String> missing() {
+    /** Returns the ids of the failed plugins that keep the broker from becoming ready. */
+    private List<String> failedPlugins() {
+        return plugins.list().stream()
+                .filter(plugin -> plugin.state() == PluginState.FAILED && isNeeded(plugin.kind()))
+                .map(PluginStatus::id)
+                .toList();
+    }
+
+    private boolean isNeeded(PluginKind kind) {
+        return kind == PluginKind.PROTOCOL
+                || kind == PluginKind.ADMIN
+                || (kind == PluginKind.AUTH && !loginPossible.getAsBoolean());
+    }
+
+    /** Describes what an operator must correct before the broker can become ready. */
+    private List<String> missing(List<String> failedPlugins) {
         var missing = new ArrayList<String>();
-        for (PluginStatus plugin : plugins.list()) {
-            boolean listens =
-                    plugin.kind() == PluginKind.PROTOCOL || plugin.kind() == PluginKind.ADMIN;
-            if (listens && plugin.state() == PluginState.FAILED) {
-                missing.add(
-                        "plugin '" + plugin.id() + "' has failed: mortise plugin list says why");
-            }
+        for (String id : failedPlugins) {
+            missing.add("plugin '" + id + "' has failed: mortise plugin list says why");
         }
         if (!loginPossible.getAsBoolean()) {
             missing.add("no authenticator runs, so nobody can log in: see mortise plugin list");

@@ -1573,11 +1573,12 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [live, ready, waitingFor, degraded, alarms]
+                required: [live, ready, waitingFor, degraded, alarms, failedPlugins]
                 properties:
                   live: {type: boolean}
                   ready: {type: boolean}
                   waitingFor: {type: array, items: {type: string}}
+                  failedPlugins: {type: array, items: {type: string}, description: The ids of the failed plugins without which the broker cannot become ready}
                   degraded: {type: array, items: {type: string}, description: The messages of the alarms}
                   alarms:
                     type: array

@@ -4,6 +4,7 @@
 package io.mortise.spi.protocol;
 
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topics.TopicSpec;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -34,6 +35,12 @@ public interface ProtocolExchanges {
 
     /** Returns the policies of a tenant. */
     Stream<PolicyInfo> policies(TenantId tenant);
+
+    /**
+     * Returns how to create a missing topic that stores the messages of an exchange, or null for
+     * any other topic. The kernel asks before it creates a topic automatically.
+     */
+    @Nullable TopicSpec exchangeTopic(TenantId tenant, String topic);
 
     /**
      * An exchange.

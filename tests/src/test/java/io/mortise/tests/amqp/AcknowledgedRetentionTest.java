@@ -4,6 +4,8 @@ package io.mortise.tests.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
@@ -12,12 +14,19 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 
 import io.mortise.spi.TenantId;
+import io.mortise.spi.admin.Administration.Request;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.ForwardingFileLayer;
+import io.mortise.tests.distribution.Shipped;
+import io.mortise.tests.rocketmq.WireClient;
 
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AfterEach;
@@ -25,30 +34,60 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** Messages that only AMQP queues read free their disk; all others keep their retention. */
 class AcknowledgedRetentionTest {
     private static final String CONFIG =
             "{logs: {retentionCheckSeconds: 1}, topics: {defaults: {segment.bytes: 2097152}}}";
 
+    private static final int PULL_MESSAGE = 11;
+    private static final int UPDATE_CONSUMER_OFFSET = 15;
+
     @TempDir Path data;
     private AmqpBroker broker;
     private Connection connection;
     private Channel channel;
     private int markers;
+    private final AtomicInteger rewritesToFail = new AtomicInteger();
 
     @BeforeEach
     void start() throws Exception {
-        broker = AmqpBroker.start(AmqpBroker.builder(data).config(CONFIG));
+        broker =
+                AmqpBroker.start(
+                        AmqpBroker.builder(data)
+                                .plugins(
+                                        "storage-segment",
+                                        "protocol-amqp",
+                                        "protocol-mqtt",
+                                        "protocol-kafka",
+                                        "protocol-rocketmq")
+                                .aroundLogs((_, files) -> failingRewrites(files))
+                                .config(CONFIG));
         connection = broker.connect();
         channel = connection.createChannel();
         channel.confirmSelect();
+    }
+
+    private FileLayer failingRewrites(FileLayer files) {
+        return new ForwardingFileLayer(files) {
+            @Override
+            public void rename(String from, String to) throws IOException {
+                if (from.contains("replacement-") && rewritesToFail.getAndDecrement() > 0) {
+                    throw new IOException("No space left on device");
+                }
+                super.rename(from, to);
+            }
+        };
     }
 
     @AfterEach
@@ -115,6 +154,7 @@ class AcknowledgedRetentionTest {
         set("later", "retention.mode", "limits");
         passThrough("later");
         declare("work", "slow", "fast");
+        rewritesToFail.set(5);
         for (int i = 0; i < 60; i++) {
             if (i % 20 == 0) {
                 publish("work", "slow", body(i, 10));
@@ -125,6 +165,7 @@ class AcknowledgedRetentionTest {
         channel.basicGet("slow", false);
         Await.until("most of 18 MB is freed", () -> log("work").sizeInBytes() < 6_000_000);
         assertThat(log("work").logStartOffset()).isZero();
+        assertThat(rewritesToFail).as("failed rewrites were repeated").hasNegativeValue();
 
         stop();
         runWithoutAmqp();
@@ -135,6 +176,16 @@ class AcknowledgedRetentionTest {
         }
         Await.until("all is freed", () -> log("work").sizeInBytes() == 0);
         assertThat(topic("work").config("retention.mode")).isEqualTo("auto");
+
+        topics().delete(topic("work").id()).toCompletableFuture().join();
+        publish("work", "slow", body(1, 10));
+        assertThat(take("slow")).isEqualTo(body(1, 10));
+        assertThat(mode("work")).as("of the topic that the publisher created").isEqualTo("auto");
+        assertThat(topic("work").partitionCount()).isOne();
+        topics().createAutomatically(TenantId.DEFAULT, "amq.exchange.none")
+                .toCompletableFuture()
+                .join();
+        assertThat(mode("none")).as("without an exchange").isEqualTo("limits");
     }
 
     @Test
@@ -145,7 +196,10 @@ class AcknowledgedRetentionTest {
                 .toCompletableFuture()
                 .join();
         subscribeAndLeave("amq.exchange.mqtt/#");
-        List<String> names = List.of("old", "chosen", "kafka", "mqtt");
+        subscribeAndLeave("$share/crew/amq.exchange.shared/#");
+        List<String> read =
+                List.of("kafka", "mqtt", "shared", "rocket", "sink", "kafka-group", "rocket-group");
+        List<String> names = Stream.concat(Stream.of("old", "chosen"), read.stream()).toList();
         for (String name : names) {
             declare(name, name);
         }
@@ -154,15 +208,27 @@ class AcknowledgedRetentionTest {
         readWithKafka("amq.exchange.kafka");
         Await.until("the reader is stored", () -> mode("kafka").equals("limits"));
         take("kafka");
+        publish("rocket", "rocket", body(1, 10));
+        callRocketMq(PULL_MESSAGE, "rocket", "queueOffset=0 maxMsgNums=1 sysFlag=4 subscription=*");
+        Await.until("the reader is stored", () -> mode("rocket").equals("limits"));
+        take("rocket");
+        definePausedSink("amq.exchange.sink");
+        // Groups that read their topics before the operator switches these over.
+        set("kafka-group", "retention.mode", "limits");
+        set("rocket-group", "retention.mode", "limits");
+        commitWithKafka("amq.exchange.kafka-group");
+        callRocketMq(UPDATE_CONSUMER_OFFSET, "rocket-group", "commitOffset=0");
 
         stop();
         start();
+        List.of("sink", "kafka-group", "rocket-group")
+                .forEach(it -> set(it, "retention.mode", "auto"));
         for (String name : names) {
             passThrough(name);
         }
         awaitPasses();
         assertThat(names).allSatisfy(name -> assertThat(log(name).logStartOffset()).isZero());
-        assertThat(mode("mqtt")).isEqualTo("limits");
+        assertThat(read).allSatisfy(name -> assertThat(mode(name)).isEqualTo("limits"));
 
         set("old", "retention.mode", "auto");
         set("mqtt", "retention.mode", "acknowledged");
@@ -197,13 +263,59 @@ class AcknowledgedRetentionTest {
     private void subscribeAndLeave(String filter) {
         Mqtt5BlockingClient device =
                 Mqtt5Client.builder()
-                        .identifier("sleeper")
+                        .identifier(filter)
                         .serverHost("127.0.0.1")
                         .serverPort(broker.broker().port("mqtt"))
                         .buildBlocking();
         device.connectWith().sessionExpiryInterval(3_600).send();
         device.subscribeWith().topicFilter(filter).qos(MqttQos.AT_LEAST_ONCE).send();
         device.disconnect();
+    }
+
+    private void definePausedSink(String topic) throws Exception {
+        Path bundle =
+                Shipped.jars("connectors").stream()
+                        .filter(it -> it.toString().contains("-connector-file-"))
+                        .findFirst()
+                        .orElseThrow();
+        try (var bytes = Files.newInputStream(bundle)) {
+            broker.broker().plugins().install(broker.broker().plugins().receive(bytes));
+        }
+        post(
+                "/connectors",
+                ("{'name': 'archive', 'plugin': 'connector-file', 'topics': ['%s'],"
+                                + " 'settings': {'path': 'out'}}")
+                        .formatted(topic));
+        post("/connectors/archive/pause", "");
+    }
+
+    private void post(String path, String body) {
+        var request =
+                new Request(
+                        "POST",
+                        "/api/v1" + path,
+                        Map.of(),
+                        null,
+                        body.replace('\'', '"').getBytes(UTF_8));
+        var response =
+                broker.broker().administration().handle(request).toCompletableFuture().join();
+        assertThat(response.status()).as(new String(response.body(), UTF_8)).isEqualTo(200);
+    }
+
+    private void callRocketMq(int code, String exchange, String fields) throws Exception {
+        String queue = "consumerGroup=rockets queueId=0 topic=amq%exchange%" + exchange;
+        try (var client = new WireClient(broker.broker().port("rocketmq"))) {
+            var response = client.call(code, queue + " " + fields, "");
+            assertThat(response.getCode()).as(response.getRemark()).isZero();
+        }
+    }
+
+    private void commitWithKafka(String topic) throws Exception {
+        String address = "127.0.0.1:" + broker.broker().port("kafka");
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+            var offsets = Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(0));
+            admin.alterConsumerGroupOffsets("nightly", offsets).all().get();
+        }
     }
 
     private void readWithKafka(String topic) {

@@ -21,6 +21,7 @@ import com.rabbitmq.client.Connection;
 
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.rocketmq.WireClient;
+import io.mortise.tests.smoke.LogLines;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -137,6 +138,8 @@ class OperatorViewsTest {
         api.await("/queues/payroll", it -> it.path("unacknowledged").asInt() == 0);
         api.call(200, "DELETE", "/topics/amq.default", "");
         publishToQueue("payroll", "second");
+        assertThat(api.get("/topics/amq.default").at("/configs/retention.mode").asText())
+                .isEqualTo("auto");
         assertThat(channel.basicGet("payroll", true).getBody()).asString().isEqualTo("second");
 
         publishToQueue("payroll", "lost");
@@ -382,6 +385,45 @@ class OperatorViewsTest {
         api.refused(404, "GET", "/retained/" + encoded("hall/1/temp"), "");
     }
 
+    /** After the test that lists all tenants. */
+    @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void commandsDeleteOnlyInTheTenantThatTheyName() throws Exception {
+        for (String tenant : List.of("default", "north", "north2")) {
+            String query = "?tenant=" + tenant;
+            api.post("/messages" + query, "{'topic': 'twin/a', 'value': 'x', 'retain': true}");
+            api.command(
+                    0,
+                    "topic",
+                    "config",
+                    "twin",
+                    "--set",
+                    "delivery.delay.ms=1h",
+                    "--tenant",
+                    tenant);
+            api.post("/messages" + query, "{'topic': 'twin/b', 'value': 'x'}");
+        }
+        String foreignId = api.get("/delayed/twin").at("/messages/0/id").asText();
+
+        assertThat(api.command(1, "delayed", "cancel", "twin", foreignId, "--tenant=north"))
+                .contains("no delayed message");
+        assertThat(api.command(0, "delayed", "cancel", "twin", "--all", "--tenant=north"))
+                .contains("cancelled 1");
+        assertThat(api.command(0, "retained", "delete", "#", "--tenant=north"))
+                .contains("deleted 1");
+        api.command(0, "topic", "delete", "twin", "--force", "--tenant=north");
+
+        api.refused(404, "GET", "/topics/twin?tenant=north", "");
+        for (String tenant : List.of("default", "north2")) {
+            assertThat(api.command(0, "retained", "list", "--tenant", tenant)).contains("twin/a");
+            assertThat(api.get("/delayed/twin?tenant=" + tenant).path("messages")).hasSize(1);
+        }
+        try (var log = new LogLines("io.mortise.kernel.held.BrokerHeldMessages")) {
+            api.command(0, "topic", "delete", "twin", "--tenant=north2");
+            log.await("'twin' of tenant 'north2' was deleted with 1 delayed");
+        }
+    }
+
     private static void retain(String topic) {
         api.post(
                 "/messages",
@@ -436,6 +478,13 @@ class OperatorViewsTest {
                 .doesNotContain("hidden", "secret");
         api.call(ann, 403, "DELETE", "/delayed/soon", "");
         api.call(ann, 403, "GET", "/delayed/theirs", "");
+        api.post("/messages?tenant=south", "{'topic': 'mine/a', 'value': 'x', 'retain': true}");
+        assertThat(api.call(ann, 200, "GET", "/retained?tenant=south", "").path("retained"))
+                .isEmpty();
+        api.call(ann, 200, "DELETE", "/retained?filter=%23&tenant=south", "");
+        api.call(ann, 403, "DELETE", "/delayed/mine?tenant=south", "");
+        api.call(ann, 403, "DELETE", "/topics/mine?force=true&tenant=south", "");
+        assertThat(api.get("/retained?tenant=south").path("retained")).hasSize(1);
         api.call(ann, 403, "GET", shared + "/messages", "");
         api.call(ann, 403, "POST", shared + "/purge", "");
         api.call(ann, 403, "DELETE", "/topics/theirs?force=true", "");

@@ -20,6 +20,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.runtime.Heap;
 import io.mortise.spi.runtime.StorageFile;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.ForwardingFileLayer;
@@ -52,15 +53,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Each alarm appears in the health route, the metrics and {@code mortise status}, and ends. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 final class AlarmsTest {
-    private static final long PLENTY = 1L << 40;
+    private static final long PLENTY = 1L << 30;
+    private static final long BELOW_THE_LIMIT_OF_AMQP = 100 << 20;
     private static final long BELOW_THE_RESERVE = 30 << 20;
 
     private final AtomicLong usableBytes = new AtomicLong(PLENTY);
     private final AtomicBoolean forcesFail = new AtomicBoolean();
+    private final ReentrantLock diskHangs = new ReentrantLock();
     private final HttpClient http = HttpClient.newHttpClient();
 
     @TempDir private Path data;
@@ -83,7 +87,12 @@ final class AlarmsTest {
                                 new ForwardingFileLayer(files) {
                                     @Override
                                     public long usableBytes() {
-                                        return usableBytes.get();
+                                        diskHangs.lock();
+                                        try {
+                                            return usableBytes.get();
+                                        } finally {
+                                            diskHangs.unlock();
+                                        }
                                     }
 
                                     @Override
@@ -142,7 +151,9 @@ final class AlarmsTest {
     }
 
     private void awaitAlarm(String name, String message) throws Exception {
-        Await.until("the alarm " + name, () -> !alarms().isEmpty());
+        Await.until(
+                "the alarm " + name + ": " + message,
+                () -> broker.administration().health().degraded().toString().contains(message));
         assertThat(alarms().findValuesAsText("name")).containsExactly(name);
         assertThat(get("/api/v1/health")).contains(message);
         assertThat(status("").output()).contains(message, "[" + name + "]");
@@ -198,6 +209,9 @@ final class AlarmsTest {
                     "", "jobs", MessageProperties.PERSISTENT_BASIC, "job".getBytes(UTF_8));
             channel.waitForConfirmsOrDie(30_000);
         }
+
+        usableBytes.set(BELOW_THE_LIMIT_OF_AMQP);
+        awaitAlarm("disk-full", "AMQP publishers are blocked");
 
         usableBytes.set(BELOW_THE_RESERVE);
 
@@ -292,6 +306,45 @@ final class AlarmsTest {
     }
 
     @Test
+    void memoryPressureIsReportedEvenWhileADiskHangs() throws Exception {
+        var heap = new SimulatedHeap(new AtomicLong());
+        broker = builder().plugins("storage-segment", "admin-http").heap(heap).start();
+        diskHangs.lock();
+        try {
+            Await.until("the check of the free space hangs", diskHangs::hasQueuedThreads);
+            heap.live().set(90 << 20);
+            Await.until("the alarm", () -> !alarms().isEmpty());
+        } finally {
+            diskHangs.unlock();
+        }
+
+        awaitAlarm("memory-pressure", "takes 90 MB of the heap, and the limit is 80 MB");
+        assertThat(status(" --wait").exitCode()).as("ready for consumers").isZero();
+        heap.live().set(0);
+        awaitNoAlarm();
+    }
+
+    private record SimulatedHeap(AtomicLong live) implements Heap {
+        @Override
+        public long capacityBytes() {
+            return 100 << 20;
+        }
+
+        @Override
+        public long occupiedBytes() {
+            return live.get();
+        }
+
+        @Override
+        public long liveBytes() {
+            return live.get();
+        }
+
+        @Override
+        public void collect() {}
+    }
+
+    @Test
     void anOldTransactionIsNamedUntilItEnds() throws Exception {
         broker = builder().start();
         Map<String, Object> config =
@@ -324,6 +377,7 @@ final class AlarmsTest {
             String port = Integer.toString(taken.getLocalPort());
             assertThat(get("/api/v1/plugins")).contains(port);
             assertThat(get("/health/ready")).doesNotContain(port);
+            assertThat(get("/api/v1/health")).contains("\"failedPlugins\":[\"protocol-mqtt\"]");
             Result result = status(" --wait 600");
             assertThat(result.exitCode()).isOne();
             assertThat(result.output()).contains("the broker is not ready");

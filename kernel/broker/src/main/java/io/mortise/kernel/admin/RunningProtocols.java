@@ -3,12 +3,21 @@
 package io.mortise.kernel.admin;
 
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topics.TopicSpec;
+import io.mortise.spi.protocol.ConsumerGroups;
+import io.mortise.spi.protocol.ConsumerGroups.Group;
 import io.mortise.spi.protocol.Protocol;
+import io.mortise.spi.protocol.ProtocolExchanges;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 
 /** The protocols that run now, for what they can do beyond {@link Protocol}. Any thread. */
 public final class RunningProtocols {
@@ -28,6 +37,39 @@ public final class RunningProtocols {
     /** What answers call the protocol of a plugin. */
     static String name(String pluginId) {
         return pluginId.startsWith(PREFIX) ? pluginId.substring(PREFIX.length()) : pluginId;
+    }
+
+    /**
+     * Reads a tenant's consumer groups one after the other. Blocks.
+     *
+     * @param wanted selects groups by protocol and name before they are read
+     * @param visitor receives each group with the name of its protocol
+     */
+    public void eachGroup(
+            TenantId tenant,
+            BiPredicate<String, String> wanted,
+            BiConsumer<String, Group> visitor) {
+        for (var protocol : with(ConsumerGroups.class).entrySet()) {
+            ConsumerGroups owner = protocol.getValue();
+            for (String name : owner.groupNames(tenant).toCompletableFuture().join()) {
+                var named = new GroupRoutes.Named(protocol.getKey(), owner, name);
+                Group group = wanted.test(protocol.getKey(), name) ? named.read(tenant) : null;
+                if (group != null) {
+                    visitor.accept(protocol.getKey(), group);
+                }
+            }
+        }
+    }
+
+    /** See {@link ProtocolExchanges#exchangeTopic}. */
+    public @Nullable TopicSpec exchangeTopic(TenantId tenant, String topic) {
+        for (ProtocolExchanges protocol : with(ProtocolExchanges.class).values()) {
+            TopicSpec spec = protocol.exchangeTopic(tenant, topic);
+            if (spec != null) {
+                return spec;
+            }
+        }
+        return null;
     }
 
     /** Those that have an ability, by name; during an upgrade the newer of two runs. */

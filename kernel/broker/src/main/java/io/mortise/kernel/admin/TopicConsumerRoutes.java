@@ -12,7 +12,6 @@ import io.mortise.kernel.session.SessionDirectory;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Topic;
-import io.mortise.spi.protocol.ConsumerGroups;
 import io.mortise.spi.protocol.ConsumerGroups.Group;
 import io.mortise.spi.protocol.ConsumerGroups.Position;
 import io.mortise.spi.queue.QueueCounts;
@@ -99,34 +98,28 @@ public final class TopicConsumerRoutes {
     }
 
     private void addGroups(AdminCall call, Topic topic, Page<Reader> page) {
-        protocols
-                .with(ConsumerGroups.class)
-                .forEach(
-                        (protocol, owner) -> {
-                            for (String name :
-                                    owner.groupNames(topic.tenant()).toCompletableFuture().join()) {
-                                String key = "group/" + name + "\1" + protocol;
-                                if (page.wants(key)
-                                        && page.matches(name)
-                                        && call.allows(
-                                                Operation.DESCRIBE, ResourceType.GROUP, name)) {
-                                    Group group =
-                                            new GroupRoutes.Named(protocol, owner, name)
-                                                    .read(topic.tenant());
-                                    if (group != null && reads(group, topic)) {
-                                        page.offer(
-                                                key,
-                                                new Reader(
-                                                        "group",
-                                                        name,
-                                                        protocol,
-                                                        null,
-                                                        group.members().size(),
-                                                        lag(group, topic)));
-                                    }
-                                }
-                            }
-                        });
+        protocols.eachGroup(
+                topic.tenant(),
+                (protocol, name) ->
+                        page.wants(groupKey(protocol, name))
+                                && page.matches(name)
+                                && call.allows(Operation.DESCRIBE, ResourceType.GROUP, name),
+                (protocol, group) -> {
+                    if (reads(group, topic)) {
+                        page.offer(
+                                groupKey(protocol, group.name()),
+                                groupReader(protocol, group, topic));
+                    }
+                });
+    }
+
+    private static String groupKey(String protocol, String name) {
+        return "group/" + name + "\1" + protocol;
+    }
+
+    private Reader groupReader(String protocol, Group group, Topic topic) {
+        return new Reader(
+                "group", group.name(), protocol, null, group.members().size(), lag(group, topic));
     }
 
     private static boolean reads(Group group, Topic topic) {

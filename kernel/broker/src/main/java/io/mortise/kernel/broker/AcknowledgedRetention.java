@@ -53,6 +53,9 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
 
     private static final int MAX_SKIPPED_PASSES = 5;
 
+    /** The pause after a failed thinning doubles up to this number of turns. */
+    private static final int MAX_RETRY_TURNS = 32;
+
     private final DeliveryServices services;
     private final QueueRegistry queues;
     private final OtherReaders readers;
@@ -71,6 +74,9 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
     private static final class Tracked {
         /** By an extent's end offset: how many records were needed when it was last thinned. */
         final Map<Long, Integer> thinned = new HashMap<>();
+
+        /** By an extent's end offset: its turns since thinning it first failed. */
+        final Map<Long, Integer> failedTurns = new HashMap<>();
 
         long stableEnd;
 
@@ -175,6 +181,7 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
 
     private static Candidate candidate(ReclaimablePartition partition, Tracked known, long end) {
         known.thinned.keySet().removeIf(offset -> offset <= partition.logStartOffset());
+        known.failedTurns.keySet().removeIf(offset -> offset <= partition.logStartOffset());
         Map<LogExtent, Range> extents = new LinkedHashMap<>();
         long after = known.lookedUpTo;
         known.lookedUpTo = 0;
@@ -261,18 +268,24 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
         if (before != null && (before == 0 || needed.length > before / 2)) {
             return;
         }
+        Map<Long, Integer> failedTurns = candidate.tracked.failedTurns;
+        Integer turns = failedTurns.computeIfPresent(end, (_, count) -> count + 1);
+        if (turns != null && Integer.bitCount(turns) > 1 && turns % MAX_RETRY_TURNS != 0) {
+            return;
+        }
         try {
             if (partition.reclaimWithin(extent, needed)) {
                 candidate.tracked.thinned.put(end, needed.length);
+                failedTurns.remove(end);
             }
         } catch (IOException | RuntimeException e) {
-            candidate.tracked.thinned.put(end, needed.length);
-            LOG.warn(
-                    "Topic '{}' partition {}: cannot delete acknowledged messages below offset {}",
-                    partition.topic().name(),
-                    partition.index(),
-                    end,
-                    e);
+            if (failedTurns.putIfAbsent(end, 0) == null) {
+                LOG.warn(
+                        "Cannot delete acknowledged messages of {} below offset {}; retrying",
+                        partition,
+                        end,
+                        e);
+            }
         }
     }
 

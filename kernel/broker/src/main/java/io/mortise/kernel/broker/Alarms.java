@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.partition.OpenTransactions;
 import io.mortise.kernel.plugin.PluginHost;
@@ -11,12 +12,14 @@ import io.mortise.kernel.runtime.JvmMemory;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.admin.Administration.Alarm;
+import io.mortise.spi.protocol.DiskLimit;
 import io.mortise.spi.runtime.Clock;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -32,12 +35,14 @@ final class Alarms implements AutoCloseable {
 
     private final LogHost logs;
     private final PluginHost plugins;
+    private final RunningProtocols protocols;
     private final BrokerMemory memory;
     private final Function<TopicId, String> topicNames;
     private final Clock clock;
     private final Duration oldTransaction;
     private final OpenTransactions transactions;
     private final Registration sampling;
+    private final Registration diskChecks;
     private volatile List<String> oldTransactions = List.of();
     private volatile List<String> memoryPressure = List.of();
 
@@ -62,11 +67,13 @@ final class Alarms implements AutoCloseable {
             PluginEnvironment environment,
             LogHost logs,
             PluginHost plugins,
+            RunningProtocols protocols,
             BrokerMemory memory,
             Function<TopicId, String> topicNames,
             Duration oldTransaction) {
         this.logs = logs;
         this.plugins = plugins;
+        this.protocols = protocols;
         this.memory = memory;
         this.topicNames = topicNames;
         this.clock = environment.clock();
@@ -84,6 +91,8 @@ final class Alarms implements AutoCloseable {
                             kind.label());
         }
         this.sampling = environment.scheduler().repeat(this::sample, SAMPLE_NANOS);
+        // A task of its own, so that a disk that hangs does not freeze the other alarms.
+        this.diskChecks = environment.scheduler().repeat(logs::checkDiskSpace, SAMPLE_NANOS);
     }
 
     List<Alarm> active() {
@@ -102,7 +111,7 @@ final class Alarms implements AutoCloseable {
     private Stream<String> messages(Kind kind) {
         Stream<String> messages =
                 switch (kind) {
-                    case DISK_FULL -> logs.fullDisks().stream();
+                    case DISK_FULL -> fullDisks();
                     case WRITE_FAILED -> logs.failedWrites().stream();
                     case DIRECTORY_OFFLINE -> logs.outOfService().stream();
                     case DATA_DAMAGED -> damage();
@@ -111,6 +120,16 @@ final class Alarms implements AutoCloseable {
                     case OLD_TRANSACTION -> oldTransactions.stream();
                 };
         return messages.limit(MAX_ALARMS_PER_KIND);
+    }
+
+    /** A protocol's own limit is reported only while no disk refuses all publishers. */
+    private Stream<String> fullDisks() {
+        List<String> full = logs.fullDisks();
+        return full.isEmpty()
+                ? protocols.with(DiskLimit.class).values().stream()
+                        .map(DiskLimit::diskShortage)
+                        .filter(Objects::nonNull)
+                : full.stream();
     }
 
     private Stream<String> damage() {
@@ -142,14 +161,13 @@ final class Alarms implements AutoCloseable {
                         .limit(MAX_ALARMS_PER_KIND)
                         .map(Alarms::describe)
                         .toList();
-        logs.checkDiskSpace();
     }
 
     private static String describe(OpenTransactions.Oldest open) {
-        return ("a transaction has been open for %d s in topic '%s' partition %d. Consumers that"
+        return ("a transaction has been open for %d s in %s. Consumers that"
                         + " read committed records see nothing from offset %d on, until it ends or"
                         + " times out")
-                .formatted(open.age().toSeconds(), open.topic(), open.partition(), open.offset());
+                .formatted(open.age().toSeconds(), open.partition(), open.offset());
     }
 
     private void sampleMemory() {
@@ -174,5 +192,6 @@ final class Alarms implements AutoCloseable {
     @Override
     public void close() {
         sampling.close();
+        diskChecks.close();
     }
 }

@@ -123,6 +123,7 @@ final class BrokerLifecycle implements AutoCloseable {
     private final Deque<Closing> closings = new ArrayDeque<>();
     private final Clock clock = new SystemClock();
     private final RandomGenerator random = SystemRandom.secure();
+    private final RunningProtocols protocols = new RunningProtocols();
     private final VirtualThreadScheduler scheduler;
     private final BrokerMetrics metrics;
     private final BrokerMemory memory;
@@ -384,7 +385,13 @@ final class BrokerLifecycle implements AutoCloseable {
                 Duration.ofSeconds(options.config().monitoring().oldTransactionSeconds());
         var alarms =
                 new Alarms(
-                        environment, logs.logs(), plugins, memory, this::topicName, oldTransaction);
+                        environment,
+                        logs.logs(),
+                        plugins,
+                        protocols,
+                        memory,
+                        this::topicName,
+                        oldTransaction);
         readiness.alarms(opened(alarms, Alarms::close)::active);
         return alarms;
     }
@@ -484,7 +491,9 @@ final class BrokerLifecycle implements AutoCloseable {
         var ofPlugins = new PluginTransactions(services, positions, transactions);
         SessionRegistry sessions =
                 openSessions(services, queues, () -> ofPlugins.start(positionsRead, queues));
-        var readers = new OtherReaders(served, scheduler, sessions, connectors);
+        served.specifyAutomaticTopicsWith(protocols::exchangeTopic);
+        var readers =
+                new OtherReaders(served, scheduler, sessions, connectors, protocols, readiness);
         long checkNanos = TimeUnit.SECONDS.toNanos(options.config().logs().retentionCheckSeconds());
         opened(
                 new AcknowledgedRetention(services, queues, readers, checkNanos),
@@ -509,7 +518,6 @@ final class BrokerLifecycle implements AutoCloseable {
         administration = admin;
         MessageBrowser browser = opened(new MessageBrowser(services), MessageBrowser::close);
         MessageRoutes.add(admin, served, browser, sessions.publisher(), node.tracing());
-        var protocols = new RunningProtocols();
         var dependents =
                 new TopicDependents(
                         queues,
@@ -553,14 +561,13 @@ final class BrokerLifecycle implements AutoCloseable {
         closings.push(() -> plugins.stopKinds(serving));
         plugins.start(serving);
         config.started();
-        openMonitoring(sessions, protocols, admin);
+        openMonitoring(sessions, admin);
         openControl(admin, requests);
         closings.push(readiness::stopping);
         readiness.started();
     }
 
-    private void openMonitoring(
-            SessionRegistry sessions, RunningProtocols protocols, AdminRouter admin) {
+    private void openMonitoring(SessionRegistry sessions, AdminRouter admin) {
         opened(new Monitoring(environment), Monitoring::close)
                 .health(readiness, plugins)
                 .disks(logs.logs(), disks)

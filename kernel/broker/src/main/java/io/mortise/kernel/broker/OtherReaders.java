@@ -2,14 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.partition.ReclaimablePartition;
 import io.mortise.kernel.session.SessionRegistry;
 import io.mortise.kernel.session.SubscribedTopics;
 import io.mortise.kernel.topic.RetentionMode;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ConsumerGroups.Group;
+import io.mortise.spi.protocol.ConsumerGroups.Position;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.slf4j.Logger;
@@ -33,6 +37,14 @@ final class OtherReaders implements Topics.TopicListener {
     private final Scheduler scheduler;
     private final SessionRegistry sessions;
     private final ConnectorRuntime connectors;
+    private final RunningProtocols protocols;
+    private final Readiness readiness;
+
+    /**
+     * The topics for which no consumer group had a position. One search after each start or change
+     * of the topic is enough, because a later group is noticed when it reads.
+     */
+    private final Set<TopicId> groupsSearched = ConcurrentHashMap.newKeySet();
 
     /** The readers of topics whose new mode is not stored yet. */
     private final Map<TopicId, String> noticed = new ConcurrentHashMap<>();
@@ -43,15 +55,20 @@ final class OtherReaders implements Topics.TopicListener {
             Topics topics,
             Scheduler scheduler,
             SessionRegistry sessions,
-            ConnectorRuntime connectors) {
+            ConnectorRuntime connectors,
+            RunningProtocols protocols,
+            Readiness readiness) {
         this.topics = topics;
         this.scheduler = scheduler;
         this.sessions = sessions;
         this.connectors = connectors;
+        this.protocols = protocols;
+        this.readiness = readiness;
     }
 
     @Override
     public void changed(Topic topic) {
+        groupsSearched.remove(topic.id());
         boolean watched = RetentionMode.configured(topic) == RetentionMode.AUTO;
         Runnable watcher = watched ? () -> notice(topic, "a client of another protocol") : null;
         for (int i = 0; i < topic.partitionCount(); i++) {
@@ -63,6 +80,7 @@ final class OtherReaders implements Topics.TopicListener {
 
     @Override
     public void deleted(Topic topic) {
+        groupsSearched.remove(topic.id());
         noticed.remove(topic.id());
     }
 
@@ -94,14 +112,47 @@ final class OtherReaders implements Topics.TopicListener {
      * @return false if they cannot be determined yet
      */
     boolean findDormant(Collection<Topic> candidates) {
-        List<Topic> subscribed =
-                candidates.isEmpty() ? List.of() : SubscribedTopics.among(candidates, sessions);
+        if (candidates.isEmpty()) {
+            return true;
+        }
+        if (!readiness.underWay().isEmpty()) {
+            return false; // A protocol lists no groups until it has loaded them.
+        }
+        List<Topic> subscribed = SubscribedTopics.among(candidates, sessions);
         if (subscribed == null) {
             return false;
         }
         subscribed.forEach(topic -> notice(topic, "an MQTT session"));
         candidates.stream().filter(connectors::reads).forEach(it -> notice(it, "a connector"));
+        findGroups(candidates);
         return true;
+    }
+
+    /** Finds the groups that read a topic before its mode became {@code auto}. */
+    private void findGroups(Collection<Topic> candidates) {
+        List<Topic> searched =
+                candidates.stream().filter(it -> !groupsSearched.contains(it.id())).toList();
+        // Marked first, so that a change during the search causes another one.
+        searched.forEach(it -> groupsSearched.add(it.id()));
+        try {
+            searched.stream().map(Topic::tenant).distinct().forEach(this::findGroupsOf);
+        } catch (RuntimeException e) {
+            searched.forEach(it -> groupsSearched.remove(it.id()));
+            throw e;
+        }
+    }
+
+    private void findGroupsOf(TenantId tenant) {
+        protocols.eachGroup(tenant, (_, _) -> true, (_, group) -> noticeGroup(tenant, group));
+    }
+
+    private void noticeGroup(TenantId tenant, Group group) {
+        for (Position position : group.positions()) {
+            Topic topic = topics.find(tenant, position.topic());
+            if (topic != null && RetentionMode.configured(topic) == RetentionMode.AUTO) {
+                notice(topic, "a consumer group");
+            }
+        }
     }
 
     private void store(Topic topic) {
@@ -117,9 +168,11 @@ final class OtherReaders implements Topics.TopicListener {
     private void stored(Topic topic, boolean succeeded) {
         if (succeeded) {
             LOG.info(
-                    "Topic '{}' is read by {}, so it now keeps acknowledged messages for its"
-                            + " retention; set retention.mode=acknowledged to delete them anyway",
+                    "Topic '{}' of tenant '{}' is read by {}, so it now keeps acknowledged messages"
+                            + " for its retention; set retention.mode=acknowledged to delete them"
+                            + " anyway",
                     topic.name(),
+                    topic.tenant().name(),
                     noticed.get(topic.id()));
             noticed.remove(topic.id());
         }

@@ -25,8 +25,12 @@ public final class OpenTransactions {
 
     private record FirstSeen(long offset, long nanos) {}
 
-    /** The oldest open transaction of a partition, which begins at {@code offset}. */
-    public record Oldest(String topic, int partition, long offset, Duration age) {}
+    /**
+     * The oldest open transaction of a partition, which begins at {@code offset}.
+     *
+     * @param partition names the topic, the partition and, unless it is the default one, the tenant
+     */
+    public record Oldest(String partition, long offset, Duration age) {}
 
     OpenTransactions(Collection<PartitionLog> logs) {
         this.logs = logs;
@@ -49,7 +53,7 @@ public final class OpenTransactions {
             stillOpen.put(log, seen);
             Duration age = Duration.ofNanos(nowNanos - seen.nanos);
             if (age.compareTo(minimumAge) >= 0) {
-                old.add(new Oldest(log.topic().name(), log.index(), offset, age));
+                old.add(new Oldest(log.toString(), offset, age));
             }
         }
         open = stillOpen;

@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -61,6 +62,8 @@ public final class BrokerTopics implements Topics, AutoCloseable {
     private final Map<TopicId, BrokerTopic> byId = new ConcurrentHashMap<>();
     private final Map<Key, CompletableFuture<Topic>> creating = new ConcurrentHashMap<>();
     private final Registration following;
+    private volatile BiFunction<TenantId, String, @Nullable TopicSpec> automaticSpecs =
+            (_, _) -> null;
     private volatile Function<Topic, CompletionStage<Void>> deletionCheck =
             _ -> CompletableFuture.completedFuture(null);
 
@@ -147,15 +150,24 @@ public final class BrokerTopics implements Topics, AutoCloseable {
         return policy.partitions();
     }
 
+    /** Sets the source of settings for automatic topics. It returns null for the defaults. */
+    public void specifyAutomaticTopicsWith(
+            BiFunction<TenantId, String, @Nullable TopicSpec> specs) {
+        automaticSpecs = specs;
+    }
+
     @Override
     public CompletionStage<Topic> createAutomatically(TenantId tenant, String name) {
+        TopicSpec special = automaticSpecs.apply(tenant, name);
+        TopicSpec spec =
+                special != null ? special : new TopicSpec(tenant, name, -1, Map.of(), false);
         Key key = new Key(tenant, name);
         CompletableFuture<Topic> mine = new CompletableFuture<>();
         CompletableFuture<Topic> other = creating.putIfAbsent(key, mine);
         if (other != null) {
             return other;
         }
-        opened(image -> decisions.createAutomatically(image, newId(), tenant, name))
+        opened(image -> decisions.createAutomatically(image, newId(), spec))
                 .whenComplete(
                         (topic, failure) -> {
                             creating.remove(key, mine);

@@ -15,7 +15,6 @@ import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Topics.TopicSpec;
 
@@ -50,13 +49,11 @@ final class TopicDecisions {
         return create(id, spec, false);
     }
 
-    Change<TopicId> createAutomatically(
-            MetadataImage image, TopicId id, TenantId tenant, String name) {
-        TopicId present = image.names(tenant).find(name);
+    Change<TopicId> createAutomatically(MetadataImage image, TopicId id, TopicSpec spec) {
+        TopicId present = image.names(spec.tenant()).find(spec.name());
         if (present != null) {
             return new Change<>(List.of(), present);
         }
-        TopicSpec spec = new TopicSpec(tenant, name, -1, Map.of(), false);
         checkName(image, spec);
         checkBound(image, spec);
         return create(id, spec, true);

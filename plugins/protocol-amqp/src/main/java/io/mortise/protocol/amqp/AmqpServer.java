@@ -26,7 +26,9 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.protocol.DiskLimit;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolExchanges;
@@ -43,7 +45,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** The started plugin: takes connections, one set of handlers for each event loop. */
-final class AmqpServer implements Protocol, ProtocolQueues, ProtocolExchanges, TopicNaming {
+final class AmqpServer
+        implements Protocol, ProtocolQueues, ProtocolExchanges, TopicNaming, DiskLimit {
     private final ProtocolContext context;
     private final AmqpSettings settings;
     private final Counters counters;
@@ -145,6 +148,16 @@ final class AmqpServer implements Protocol, ProtocolQueues, ProtocolExchanges, T
     @Override
     public Stream<PolicyInfo> policies(TenantId tenant) {
         return exchanges.policies(tenant);
+    }
+
+    @Override
+    public @Nullable TopicSpec exchangeTopic(TenantId tenant, String topic) {
+        return exchanges.exchangeTopic(tenant, topic);
+    }
+
+    @Override
+    public @Nullable String diskShortage() {
+        return alarm.shortage();
     }
 
     @Override

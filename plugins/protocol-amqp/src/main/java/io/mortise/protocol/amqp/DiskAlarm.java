@@ -9,6 +9,7 @@ import io.mortise.spi.broker.Broker.LogDirectory;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.runtime.Scheduler;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +33,7 @@ final class DiskAlarm implements AutoCloseable {
     private final long limitBytes;
     private final Consumer<Boolean> listener;
     private final Registration looking;
-    private boolean low;
+    private volatile boolean low;
     private int periodsLeft;
 
     /**
@@ -44,6 +45,16 @@ final class DiskAlarm implements AutoCloseable {
         this.limitBytes = limitBytes;
         this.listener = listener;
         this.looking = limitBytes == 0 ? () -> {} : scheduler.repeat(this::look, PERIOD_NANOS);
+    }
+
+    /** Returns the text of the broker's alarm, or null if there is room. Any thread. */
+    @Nullable String shortage() {
+        return low
+                ? "AMQP publishers are blocked: a disk of their messages has less than "
+                        + (limitBytes >> 20)
+                        + " MB free (diskFreeLimitBytes of protocol-amqp). Free space, shorten"
+                        + " retention or consume messages"
+                : null;
     }
 
     private void look() {

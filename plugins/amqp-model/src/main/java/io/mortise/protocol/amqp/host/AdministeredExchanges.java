@@ -4,9 +4,13 @@
 package io.mortise.protocol.amqp.host;
 
 import io.mortise.protocol.amqp.codec.FieldTable;
+import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.protocol.ProtocolExchanges;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -78,6 +82,20 @@ public final class AdministeredExchanges implements ProtocolExchanges {
                                 kind ->
                                         host.policies().list(kind).stream()
                                                 .map(it -> describe(kind, it)));
+    }
+
+    @Override
+    public @Nullable TopicSpec exchangeTopic(TenantId tenant, String topic) {
+        VirtualHost host = topic.startsWith("amq.") ? hosts.find(tenant) : null;
+        if (host == null || host.queues().isEmpty()) {
+            return null;
+        }
+        boolean ofExchange =
+                topic.equals(Addresses.DEFAULT_TOPIC)
+                        || host.table().exchanges().stream()
+                                .map(Addresses::topic)
+                                .anyMatch(topic::equals);
+        return ofExchange ? BoundFilters.topicSpec(tenant, topic) : null;
     }
 
     private static PolicyInfo describe(Policies.Kind kind, Policy policy) {

@@ -57,9 +57,7 @@ final class BoundFilters {
         AddressFilter filter = Addresses.filter(source, binding.routingKey());
         String topic = Addresses.topic(source);
         CompletionStage<Void> ready =
-                topic == null
-                        ? CompletableFuture.completedFuture(null)
-                        : topic(topic, ONE_FOR_ORDER, executor);
+                topic == null ? CompletableFuture.completedFuture(null) : topic(topic, executor);
         return ready.thenCompose(_ -> queue.queue().addFilter(filter, executor));
     }
 
@@ -112,14 +110,20 @@ final class BoundFilters {
 
     /** Makes the topic of the default exchange, if it is not there. */
     CompletionStage<Void> defaultTopic(Executor executor) {
-        return topic(Addresses.DEFAULT_TOPIC, DEFAULT_PARTITIONS, executor);
+        return topic(Addresses.DEFAULT_TOPIC, executor);
     }
 
-    private CompletionStage<Void> topic(String topic, int partitions, Executor executor) {
+    /** Returns the settings of a new topic for the messages of an exchange. */
+    static TopicSpec topicSpec(TenantId tenant, String topic) {
+        int partitions = topic.equals(Addresses.DEFAULT_TOPIC) ? DEFAULT_PARTITIONS : ONE_FOR_ORDER;
+        return new TopicSpec(tenant, topic, partitions, CONFIGS, false);
+    }
+
+    private CompletionStage<Void> topic(String topic, Executor executor) {
         if (topics.find(tenant, topic) != null) {
             return CompletableFuture.completedFuture(null);
         }
-        return topics.create(new TopicSpec(tenant, topic, partitions, CONFIGS, false))
+        return topics.create(topicSpec(tenant, topic))
                 .handleAsync(
                         (_, failure) -> {
                             if (failure != null && !isThere(failure)) {

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.delivery;
 
+import io.netty.buffer.Unpooled;
 import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -42,14 +43,22 @@ final class LogReader {
     /** Many readers of a loop that each load a large message would exhaust direct memory. */
     private static final int LARGE_BYTES = 2 << 20;
 
-    private final LoopTurn turn;
+    /** Each read holds a buffer, and thousands of queues or sessions can begin to read at once. */
+private static final int MAX_ACTIVE_READS = 32;
+
+private final LoopTurn turn;
     private final Scheduler scheduler;
     private final boolean forClients;
 
     /** Large reads, of which only the first is being loaded. Guarded by itself. */
     private final ArrayDeque<Load> largeLoads = new ArrayDeque<>(0);
 
-    private record Load(Partition partition, FetchedBatches batches, ReadCallback callback) {}
+    /** Reads that wait for their turn. Used on the loop, like {@link #activeReads}. */
+private final ArrayDeque<Runnable> waitingReads = new ArrayDeque<>(0);
+
+private int activeReads;
+
+private record Load(Partition partition, FetchedBatches batches, ReadCallback callback) {}
 
     /**
      * @param forClients whether a {@link #poll} shows that a client needs the topic's retention
@@ -85,7 +94,22 @@ final class LogReader {
             int maxBytes,
             Visibility seen,
             ReadCallback callback) {
-        UnwatchedReads.read(
+        ReadCallback thenNext = (batches, refusal) -> { startNextRead(); callback.completed(batches, refusal); };
+if (activeReads < MAX_ACTIVE_READS) {
+activeReads++;
+startRead(partition, offset, maxBytes, seen, thenNext);
+} else {
+waitingReads.add(() -> startRead(partition, offset, maxBytes, seen, thenNext));
+}
+}
+
+private void startNextRead() {
+Runnable next = waitingReads.poll();
+if (next == null) { activeReads--; } else { turn.execute(next); }
+}
+
+private void startRead(Partition partition, long offset, int maxBytes, Visibility seen, ReadCallback callback) {
+UnwatchedReads.read(
                 partition,
                 offset,
                 maxBytes,
@@ -159,12 +183,13 @@ final class LogReader {
 
     /** Returns false if the loop has ended, so that {@code callback} will not be called. */
     private boolean load(Partition partition, FetchedBatches batches, ReadCallback callback) {
-        ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(batches.sizeInBytes());
-        try (batches) {
+        ByteBuf bytes = Unpooled.EMPTY_BUFFER; try (batches) { bytes = PooledByteBufAllocator.DEFAULT.directBuffer(batches.sizeInBytes());
             for (FetchedBatches.Part part : batches.parts()) {
                 load(part, bytes);
             }
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+// Also without direct memory: a read that never completes would keep its turn.
+
             bytes.release();
             String name = "topic '" + partition.topic().name() + "' partition " + partition.index();
             LOG.warn("{} cannot be read", name, e);

@@ -174,6 +174,17 @@ public final class CatchUpReader implements LogCursor.Reader {
         return next() == feed.committed() && !taker.keepsPosition() && aheadStep();
     }
 
+    /** Skips the records that the postings in memory already rule out. Reads nothing. */
+    public void skipUnwanted() {
+        followCut();
+        cursor.passOverGone(order.next());
+        if (next() < Math.min(feed.committed(), feed.visibleEnd())
+                && select()
+                && !order.inTransaction()) {
+            order.doneBelow(nextWanted(next()));
+        }
+    }
+
     /** Nobody joins the feed in the middle of a transaction: it reads that one behind the feed. */
     private boolean awaitsFeed() {
         return order.inTransaction() || next() == feed.committed() && feed.inTransaction();

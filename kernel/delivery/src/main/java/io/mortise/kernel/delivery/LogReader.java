@@ -3,7 +3,6 @@
 
 package io.mortise.kernel.delivery;
 
-import io.netty.buffer.Unpooled;
 import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -14,6 +13,7 @@ import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,9 +44,9 @@ final class LogReader {
     private static final int LARGE_BYTES = 2 << 20;
 
     /** Each read holds a buffer, and thousands of queues or sessions can begin to read at once. */
-private static final int MAX_ACTIVE_READS = 32;
+    private static final int MAX_ACTIVE_READS = 32;
 
-private final LoopTurn turn;
+    private final LoopTurn turn;
     private final Scheduler scheduler;
     private final boolean forClients;
 
@@ -54,11 +54,11 @@ private final LoopTurn turn;
     private final ArrayDeque<Load> largeLoads = new ArrayDeque<>(0);
 
     /** Reads that wait for their turn. Used on the loop, like {@link #activeReads}. */
-private final ArrayDeque<Runnable> waitingReads = new ArrayDeque<>(0);
+    private final ArrayDeque<Runnable> waitingReads = new ArrayDeque<>(0);
 
-private int activeReads;
+    private int activeReads;
 
-private record Load(Partition partition, FetchedBatches batches, ReadCallback callback) {}
+    private record Load(Partition partition, FetchedBatches batches, ReadCallback callback) {}
 
     /**
      * @param forClients whether a {@link #poll} shows that a client needs the topic's retention
@@ -94,22 +94,35 @@ private record Load(Partition partition, FetchedBatches batches, ReadCallback ca
             int maxBytes,
             Visibility seen,
             ReadCallback callback) {
-        ReadCallback thenNext = (batches, refusal) -> { startNextRead(); callback.completed(batches, refusal); };
-if (activeReads < MAX_ACTIVE_READS) {
-activeReads++;
-startRead(partition, offset, maxBytes, seen, thenNext);
-} else {
-waitingReads.add(() -> startRead(partition, offset, maxBytes, seen, thenNext));
-}
-}
+        ReadCallback thenNext =
+                (batches, refusal) -> {
+                    startNextRead();
+                    callback.completed(batches, refusal);
+                };
+        if (activeReads < MAX_ACTIVE_READS) {
+            activeReads++;
+            startRead(partition, offset, maxBytes, seen, thenNext);
+        } else {
+            waitingReads.add(() -> startRead(partition, offset, maxBytes, seen, thenNext));
+        }
+    }
 
-private void startNextRead() {
-Runnable next = waitingReads.poll();
-if (next == null) { activeReads--; } else { turn.execute(next); }
-}
+    private void startNextRead() {
+        Runnable next = waitingReads.poll();
+        if (next == null) {
+            activeReads--;
+        } else {
+            turn.execute(next);
+        }
+    }
 
-private void startRead(Partition partition, long offset, int maxBytes, Visibility seen, ReadCallback callback) {
-UnwatchedReads.read(
+    private void startRead(
+            Partition partition,
+            long offset,
+            int maxBytes,
+            Visibility seen,
+            ReadCallback callback) {
+        UnwatchedReads.read(
                 partition,
                 offset,
                 maxBytes,
@@ -183,12 +196,14 @@ UnwatchedReads.read(
 
     /** Returns false if the loop has ended, so that {@code callback} will not be called. */
     private boolean load(Partition partition, FetchedBatches batches, ReadCallback callback) {
-        ByteBuf bytes = Unpooled.EMPTY_BUFFER; try (batches) { bytes = PooledByteBufAllocator.DEFAULT.directBuffer(batches.sizeInBytes());
+        ByteBuf bytes = Unpooled.EMPTY_BUFFER;
+        try (batches) {
+            bytes = PooledByteBufAllocator.DEFAULT.directBuffer(batches.sizeInBytes());
             for (FetchedBatches.Part part : batches.parts()) {
                 load(part, bytes);
             }
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-// Also without direct memory: a read that never completes would keep its turn.
+            // Also without direct memory: a read that never completes would keep its turn.
 
             bytes.release();
             String name = "topic '" + partition.topic().name() + "' partition " + partition.index();

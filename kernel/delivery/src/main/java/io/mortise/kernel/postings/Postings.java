@@ -24,6 +24,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -193,6 +194,36 @@ public final class Postings implements AutoCloseable {
         } finally {
             lock.unlock();
         }
+    }
+
+    /**
+     * Indexes a partition from an offset to its end, or to the first record that cannot be read.
+     *
+     * @param done completed at the end; completing it earlier stops the work
+     */
+    public void extendToEnd(Partition partition, long offset, CompletableFuture<Void> done) {
+        extendToEnd(partition, offset, -1, done);
+    }
+
+    private void extendToEnd(
+            Partition partition, long offset, long reached, CompletableFuture<Void> done) {
+        if (done.isDone() || offset >= partition.highWatermark()) {
+            done.complete(null);
+            return;
+        }
+        extend(
+                partition,
+                offset,
+                () -> {
+                    // One run may end before the offset, because it begins at the start of the
+                    // cell.
+                    Block block = find(partition, Cell.of(partition, offset));
+                    if (block == null || block.end() <= reached) {
+                        done.complete(null);
+                    } else {
+                        extendToEnd(partition, Math.max(offset, block.end()), block.end(), done);
+                    }
+                });
     }
 
     private void beginDue() {

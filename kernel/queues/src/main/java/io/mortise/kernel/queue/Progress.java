@@ -143,12 +143,24 @@ final class Progress {
             return false;
         }
         boolean more = behind.step();
-        if (behind.caughtUp()) {
-            behind.end();
+        joinFeedIfCaughtUp(behind);
+        return more;
+    }
+
+    /** Catches up as far as that is possible without reading the log. */
+    void skipUnwanted() {
+        if (behind != null) {
+            behind.skipUnwanted();
+            joinFeedIfCaughtUp(behind);
+        }
+    }
+
+    private void joinFeedIfCaughtUp(CatchUpReader reader) {
+        if (reader.caughtUp()) {
+            reader.end();
             behind = null;
             doneBefore = new Offsets();
         }
-        return more;
     }
 
     /** Done with already, of what is still to be looked at. */

@@ -293,6 +293,7 @@ final class QueueReader implements CatchUpReader.Taker {
                 notes.dirty(known);
             }
             known.progress().follow(feed, known.resumeAt(feed.partition()));
+            known.progress().skipUnwanted();
         }
         follows(feed);
         goOn(known);

@@ -83,7 +83,10 @@ public final class QueueRegistry implements Queues, AutoCloseable {
      * stage completes when that is durable, too.
      */
     public CompletionStage<Void> start(CompletionStage<List<QueuedMessage>> acknowledged) {
-        return log.open().thenCompose(_ -> acknowledged).thenCompose(this::begin);
+        return log.open()
+                .thenCompose(_ -> RecoveryIndexing.run(log, services))
+                .thenCompose(_ -> acknowledged)
+                .thenCompose(this::begin);
     }
 
     private CompletionStage<Void> begin(List<QueuedMessage> acknowledged) {

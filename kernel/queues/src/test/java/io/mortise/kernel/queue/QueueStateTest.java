@@ -64,6 +64,27 @@ class QueueStateTest {
         assertThat(world.counts(world.find("q")).ready()).isEqualTo(1);
     }
 
+    @Test
+    void manyQueuesShareOnePassOverTheLogAtAStart() {
+        var world = new QueueWorld();
+        world.minIndexedRecords = 1_024;
+        world.topics.add("a", 1);
+        int queues = 150;
+        for (int i = 0; i < queues; i++) {
+            world.declare("q" + i, "a/" + i);
+        }
+        world.published("a/nobody", "1", "2", "3");
+        world.published("a/7", "m");
+        Objects.requireNonNull(world.topics.named("a")).partitions().forEach(it -> it.cold = true);
+
+        world.crash();
+
+        for (int i = 0; i < queues; i++) {
+            assertThat(world.counts(world.find("q" + i)).ready()).isEqualTo(i == 7 ? 1 : 0);
+        }
+        assertThat(world.metrics.count("mortise_postings_read_records_total")).isOne();
+    }
+
     /** How far idle queues have looked is noted for all of them at once. */
     @Test
     void whatOthersGetHasIdleQueuesNoteNothing() {

@@ -63,6 +63,10 @@ final class QueueWorld {
 
     TestMetrics metrics = new TestMetrics();
     QueueRegistry registry;
+
+    /** How far a reader is behind before it builds postings, from the next start on. */
+    int minIndexedRecords = 2;
+
     private Publisher publisher;
 
     QueueWorld() {
@@ -71,7 +75,8 @@ final class QueueWorld {
     }
 
     private DeliveryServices services() {
-        Postings postings = new Postings(topics, scheduler, postingsFiles, metrics, 2, 2_000);
+        Postings postings =
+                new Postings(topics, scheduler, postingsFiles, metrics, minIndexedRecords, 2_000);
         return new DeliveryServices(topics, new Open(), clock, scheduler, buffers, postings);
     }
 

@@ -27,6 +27,7 @@ const screenshot = (name) => page.screenshot({ path: `console-${name}.png` });
 export async function anOpenTransaction() {
   await open("topics/ledger");
   await see("An open transaction hides 1 message");
+  await see("No message is visible");
   await screenshot("hidden");
   await follow("Show the transactions");
   await row("ledger").waitFor();

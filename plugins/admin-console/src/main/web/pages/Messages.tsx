@@ -33,6 +33,8 @@ export function Messages({ topic }: { topic: TopicRow }) {
   const empty =
     partition || key || contains || at ? (
       <Empty title="No message matches" />
+    ) : topic.messages > 0 ? (
+      <Empty title="No message is visible" />
     ) : (
       <Empty title="No messages yet">
         <p>Publish one; the tab Protocols shows how each client reaches this topic.</p>

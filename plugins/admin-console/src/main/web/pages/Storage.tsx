@@ -3,7 +3,7 @@
 
 import { useResource } from "../api/hooks";
 import type { Health } from "../api/types";
-import { bytes, count, percent, words } from "../text/format";
+import { bytes, count, words } from "../text/format";
 import { Await, Badge, Card, Empty, Page } from "../ui/layout";
 import { LocalList } from "../ui/tables";
 import { Text } from "../ui/Text";
@@ -25,9 +25,6 @@ interface Engine {
 }
 
 const size = (value: number | null) => (value === null ? "–" : bytes(value));
-
-const used = ({ totalBytes, freeBytes }: Directory) =>
-  totalBytes && freeBytes !== null ? percent(Math.max(0, 1 - freeBytes / totalBytes)) : "–";
 
 function state({ online, full, reason }: Directory) {
   if (online) return <Badge tone={full ? "bad" : "good"}>{full ? "full" : "in service"}</Badge>;
@@ -77,7 +74,7 @@ export function Storage() {
                   ["State", state],
                   ["Partitions", (it) => count(it.partitions), "number minor"],
                   ["Disk size", (it) => size(it.totalBytes), "number minor"],
-                  ["Used", used, "number minor"],
+
                   ["Free", (it) => size(it.freeBytes), "number"],
                 ]}
               />

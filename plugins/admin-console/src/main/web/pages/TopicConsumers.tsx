@@ -61,6 +61,9 @@ export function TopicConsumers({ topic }: { topic: string }) {
             />
             {pager(next)}
           </Card>
+          <p>
+            <small>A disconnected MQTT session is listed only while messages of this topic wait for it.</small>
+          </p>
           {waitingSessions.length > 0 && (
             <Card title="Sessions with waiting messages" actions={<small>At most 100 are listed.</small>}>
               <LocalList

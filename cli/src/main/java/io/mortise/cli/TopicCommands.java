@@ -171,7 +171,9 @@ final class TopicCommands {
 
     @Command(
             name = "consumers",
-            description = "Lists the groups, queues and MQTT subscribers that read a topic.")
+            description =
+                    "Lists the groups, queues and connected MQTT subscribers that read a topic, and"
+                            + " the sessions that wait for its messages.")
     static final class Consumers extends ListCommand {
         @Parameters(paramLabel = "NAME")
         private String name = "";

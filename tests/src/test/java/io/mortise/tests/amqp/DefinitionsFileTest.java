@@ -15,6 +15,7 @@ import com.rabbitmq.client.MessageProperties;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.PluginState;
+import io.mortise.spi.admin.Administration.Request;
 import io.mortise.tests.login.QuickPasswords;
 
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 
 /** The setting {@code definitionsFile}. */
 final class DefinitionsFileTest {
@@ -76,6 +78,16 @@ final class DefinitionsFileTest {
             assertThat(channel.basicGet("billing", true).getBody()).asString().isEqualTo("1");
             assertThat(channel.queueDelete("billing").getMessageCount()).isZero();
             channel.exchangeDelete("orders");
+        }
+    }
+
+    @Test
+    void deletingAUserWarnsThatTheFileMayBringItBack() throws Exception {
+        try (AmqpBroker broker = start(DEFINITIONS)) {
+            var request = new Request("DELETE", "/api/v1/users/ann", Map.of(), null, new byte[0]);
+            var response =
+                    broker.broker().administration().handle(request).toCompletableFuture().join();
+            assertThat(response.body()).asString().contains("warning", "definitionsFile");
         }
     }
 

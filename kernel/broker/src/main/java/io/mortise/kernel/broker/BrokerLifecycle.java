@@ -348,6 +348,8 @@ final class BrokerLifecycle implements AutoCloseable {
                                                         "mortise-writer-" + writer.name(), writer),
                                         leadership));
         closings.push(opened.logs()::close);
+        // Queues hold their messages against retention only once they are recovered.
+        opened.logs().retainOnlyWhen(readiness::areSessionsReplayed);
         plugins.register(
                 new StorageActivator(
                         environment, opened.logs(), disks, this::topicName, stateIndex()));
@@ -628,8 +630,11 @@ final class BrokerLifecycle implements AutoCloseable {
                         metrics::text);
         router.mount(requests);
         var rules = new AccessRules(metadata);
+        boolean definitions =
+                options.config().plugin("protocol-amqp").settings().containsKey("definitionsFile");
         var warnings =
-                new UsersFileWarnings(config::users, options.config().usersFileMode(), rules);
+                new UsersFileWarnings(
+                        config::users, options.config().usersFileMode(), rules, definitions);
         SecurityRoutes.add(router, new MetadataUsers(metadata), rules, opened(security), warnings);
         ConnectorRoutes.add(router, connectors);
         ConnectorPluginRoutes.add(router, connectors.catalog());

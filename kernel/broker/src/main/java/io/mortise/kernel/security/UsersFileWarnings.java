@@ -19,16 +19,25 @@ import java.util.function.Supplier;
 public final class UsersFileWarnings {
     private static final String AUTHORITATIVE =
             "users.yaml is authoritative: make this change there too, or the next start undoes it";
+    private static final String DEFINITIONS =
+            "if the definitionsFile of protocol-amqp has it, remove it there too, or the next start"
+                    + " adds it again";
 
     private final Supplier<@Nullable UsersFile> file;
     private final UsersFileMode mode;
     private final AccessRules rules;
+    private final @Nullable String definitionsWarning;
 
     /**
      * @param file returns the current users.yaml, or null if there is none
+     * @param importsDefinitions whether the AMQP plugin imports users and rules at each start
      */
     public UsersFileWarnings(
-            Supplier<@Nullable UsersFile> file, UsersFileMode mode, AccessRules rules) {
+            Supplier<@Nullable UsersFile> file,
+            UsersFileMode mode,
+            AccessRules rules,
+            boolean importsDefinitions) {
+        this.definitionsWarning = importsDefinitions ? DEFINITIONS : null;
         this.file = file;
         this.mode = mode;
         this.rules = rules;
@@ -41,13 +50,13 @@ public final class UsersFileWarnings {
         return listed
                 ? "users.yaml has the user '%s': remove it there too, or the next start adds it again"
                         .formatted(name)
-                : null;
+                : definitionsWarning;
     }
 
     public @Nullable String ruleRemoved(String id) {
         return current().rules().stream().anyMatch(rule -> rule.id().equals(id))
                 ? "users.yaml has this rule: remove it there too, or the next start adds it again"
-                : null;
+                : definitionsWarning;
     }
 
     /** For a new user, or a new password, signing secret or role. */

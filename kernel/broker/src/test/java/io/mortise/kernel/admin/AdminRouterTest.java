@@ -141,7 +141,7 @@ final class AdminRouterTest {
                         () -> "metrics");
         TopicRoutes.add(router, topics, new RunningProtocols(), _ -> null);
         var rules = new AccessRules(metadata);
-        var warnings = new UsersFileWarnings(() -> null, UsersFileMode.ADDITIVE, rules);
+        var warnings = new UsersFileWarnings(() -> null, UsersFileMode.ADDITIVE, rules, false);
         SecurityRoutes.add(router, new MetadataUsers(metadata), rules, security, warnings);
         ConnectorRoutes.add(router, connectors);
     }

@@ -38,6 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -71,6 +72,7 @@ public final class LogHost implements AutoCloseable {
     private final LogsByDirectory kept;
     private final Compactor compactor;
     private final List<Registration> maintenance;
+    private volatile BooleanSupplier holdsKnown = () -> true;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** As the other, with one directory, that is taken as it is. */
@@ -233,6 +235,11 @@ public final class LogHost implements AutoCloseable {
     /** From now on, partitions refuse new idempotent producers while the heap is full. */
     public void limitBy(MemoryBudget budget) {
         context.budget().set(budget);
+    }
+
+    /** Suspends retention while the condition is false, because holds may still be missing. */
+    public void retainOnlyWhen(BooleanSupplier condition) {
+        holdsKnown = condition;
     }
 
     /** Reads the free space of all disks, which other programs may have filled. May block. */
@@ -518,6 +525,9 @@ public final class LogHost implements AutoCloseable {
     }
 
     private void retain() {
+        if (!holdsKnown.getAsBoolean()) {
+            return;
+        }
         long now = context.clock().wallMillis();
         for (PartitionLog log : logs.values()) {
             try {

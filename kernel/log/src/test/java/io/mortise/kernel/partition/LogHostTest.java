@@ -254,6 +254,21 @@ final class LogHostTest {
     }
 
     @Test
+    void retentionWaitsUntilTheHoldsAreKnown() {
+        world.topic.with("retention.ms", "600000");
+        world.host.retainOnlyWhen(() -> false);
+        PartitionLog log = world.open(0);
+        world.append(log, Batches.at(world.clock.wallMillis(), "a"));
+        world.settle();
+        world.scheduler.advanceNanos(30 * MINUTE);
+        assertThat(log.logStartOffset()).isZero();
+
+        world.host.retainOnlyWhen(() -> true);
+        world.scheduler.advanceNanos(MINUTE);
+        assertThat(log.logStartOffset()).isOne();
+    }
+
+    @Test
     void retentionBySizeKeepsAtLeastTheBound() {
         world.topic.with("retention.bytes", "1000");
         PartitionLog log = world.open(0);

@@ -20,12 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Builds the postings of the partitions in which many stored queues are behind, before these queues
- * are resumed. Otherwise each queue would keep a reader for each partition, and all would read the
- * same records.
+ * Builds the postings of the partitions in which several stored queues are behind, before these
+ * queues are resumed. Otherwise each queue would keep a reader for each partition, and all would
+ * read the same records.
  */
 final class RecoveryIndexing {
-    private static final int MANY_QUEUES = 100;
+    /** Fewer readers, one for each queue and partition, are not worth delaying the start. */
+    private static final int MANY_READERS = 500;
 
     /** For opening the topics, and again for indexing. Queues read what is not indexed by then. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -44,7 +45,9 @@ final class RecoveryIndexing {
         for (StateLog.Shard<QueueRecord> shard : log.shards()) {
             log.each(shard, (_, record) -> countPlaces(record, places));
         }
-        places.values().removeIf(count -> count < MANY_QUEUES);
+        if (places.values().stream().mapToLong(count -> count).sum() < MANY_READERS) {
+            return CompletableFuture.completedFuture(null);
+        }
         var opening =
                 places.keySet().stream()
                         .map(services.topics()::find)
@@ -94,10 +97,11 @@ final class RecoveryIndexing {
 
     private CompletableFuture<Void> index(StateLog<QueueRecord> log) {
         findQueuesBehind(log);
+        long readers = behind.values().stream().mapToLong(LongSummaryStatistics::getCount).sum();
         List<CompletableFuture<Void>> all = new ArrayList<>();
         behind.forEach(
                 (partition, offsets) -> {
-                    if (offsets.getCount() >= MANY_QUEUES) {
+                    if (readers >= MANY_READERS && offsets.getCount() > 1) {
                         all.add(index(partition, offsets.getMin()));
                     }
                 });

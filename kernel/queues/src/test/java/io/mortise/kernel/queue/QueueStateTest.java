@@ -69,7 +69,7 @@ class QueueStateTest {
         var world = new QueueWorld();
         world.minIndexedRecords = 1_024;
         world.topics.add("a", 1);
-        int queues = 150;
+        int queues = 500;
         for (int i = 0; i < queues; i++) {
             world.declare("q" + i, "a/" + i);
         }

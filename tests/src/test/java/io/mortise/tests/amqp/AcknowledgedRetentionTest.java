@@ -48,7 +48,7 @@ import java.util.stream.Stream;
 /** Messages that only AMQP queues read free their disk; all others keep their retention. */
 class AcknowledgedRetentionTest {
     private static final String CONFIG =
-            "{logs: {retentionCheckSeconds: 1}, topics: {defaults: {segment.bytes: 2097152}}}";
+            "{logs: {retentionCheckSeconds: 1}, topics: {defaults: {segment.bytes: 1048576}}}";
 
     private static final int PULL_MESSAGE = 11;
     private static final int UPDATE_CONSUMER_OFFSET = 15;
@@ -163,7 +163,7 @@ class AcknowledgedRetentionTest {
             take("fast");
         }
         channel.basicGet("slow", false);
-        Await.until("most of 18 MB is freed", () -> log("work").sizeInBytes() < 6_000_000);
+        Await.until("most of 18 MB is freed", () -> log("work").sizeInBytes() < 3_000_000);
         assertThat(log("work").logStartOffset()).isZero();
         assertThat(rewritesToFail).as("failed rewrites were repeated").hasNegativeValue();
 

@@ -40,7 +40,12 @@ import java.util.stream.Collectors;
 final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AcknowledgedRetention.class);
 
-    /** Smaller extents are not thinned, and smaller partitions take turns. */
+    /**
+     * Well below the smallest {@code segment.bytes}, because an extent closes before it is full.
+     */
+    private static final long MIN_THINNED_BYTES = 128 << 10;
+
+    /** Smaller partitions take turns. */
     private static final long SMALL_BYTES = 1 << 20;
 
     /** Moving a start forces a file, which is not worth doing for thousands at each pass. */
@@ -186,7 +191,9 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
         long after = known.lookedUpTo;
         known.lookedUpTo = 0;
         for (LogExtent it : partition.closedExtents()) {
-            if (it.endOffset() > after && it.endOffset() < end && it.sizeBytes() >= SMALL_BYTES) {
+            if (it.endOffset() > after
+                    && it.endOffset() < end
+                    && it.sizeBytes() >= MIN_THINNED_BYTES) {
                 extents.put(it, new Range(it.baseOffset(), it.endOffset()));
                 if (extents.size() == EXTENTS_PER_PASS) {
                     known.lookedUpTo = it.endOffset();

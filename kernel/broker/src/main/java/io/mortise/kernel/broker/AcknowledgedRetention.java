@@ -40,7 +40,12 @@ import java.util.stream.Collectors;
 final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AcknowledgedRetention.class);
 
-    /** Smaller extents are not thinned, and smaller partitions take turns. */
+    /**
+     * Well below the smallest {@code segment.bytes}, because an extent closes before it is full.
+     */
+    private static final long MIN_THINNED_BYTES = 128 << 10;
+
+    /** Smaller partitions take turns. */
     private static final long SMALL_BYTES = 1 << 20;
 
     /** Moving a start forces a file, which is not worth doing for thousands at each pass. */
@@ -52,6 +57,9 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
     private static final int SEARCH_SPACING = 50;
 
     private static final int MAX_SKIPPED_PASSES = 5;
+
+    /** The pause after a failed thinning doubles up to this number of turns. */
+    private static final int MAX_RETRY_TURNS = 32;
 
     private final DeliveryServices services;
     private final QueueRegistry queues;
@@ -71,6 +79,9 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
     private static final class Tracked {
         /** By an extent's end offset: how many records were needed when it was last thinned. */
         final Map<Long, Integer> thinned = new HashMap<>();
+
+        /** By an extent's end offset: its turns since thinning it first failed. */
+        final Map<Long, Integer> failedTurns = new HashMap<>();
 
         long stableEnd;
 
@@ -175,11 +186,14 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
 
     private static Candidate candidate(ReclaimablePartition partition, Tracked known, long end) {
         known.thinned.keySet().removeIf(offset -> offset <= partition.logStartOffset());
+        known.failedTurns.keySet().removeIf(offset -> offset <= partition.logStartOffset());
         Map<LogExtent, Range> extents = new LinkedHashMap<>();
         long after = known.lookedUpTo;
         known.lookedUpTo = 0;
         for (LogExtent it : partition.closedExtents()) {
-            if (it.endOffset() > after && it.endOffset() < end && it.sizeBytes() >= SMALL_BYTES) {
+            if (it.endOffset() > after
+                    && it.endOffset() < end
+                    && it.sizeBytes() >= MIN_THINNED_BYTES) {
                 extents.put(it, new Range(it.baseOffset(), it.endOffset()));
                 if (extents.size() == EXTENTS_PER_PASS) {
                     known.lookedUpTo = it.endOffset();
@@ -261,18 +275,24 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
         if (before != null && (before == 0 || needed.length > before / 2)) {
             return;
         }
+        Map<Long, Integer> failedTurns = candidate.tracked.failedTurns;
+        Integer turns = failedTurns.computeIfPresent(end, (_, count) -> count + 1);
+        if (turns != null && Integer.bitCount(turns) > 1 && turns % MAX_RETRY_TURNS != 0) {
+            return;
+        }
         try {
             if (partition.reclaimWithin(extent, needed)) {
                 candidate.tracked.thinned.put(end, needed.length);
+                failedTurns.remove(end);
             }
         } catch (IOException | RuntimeException e) {
-            candidate.tracked.thinned.put(end, needed.length);
-            LOG.warn(
-                    "Topic '{}' partition {}: cannot delete acknowledged messages below offset {}",
-                    partition.topic().name(),
-                    partition.index(),
-                    end,
-                    e);
+            if (failedTurns.putIfAbsent(end, 0) == null) {
+                LOG.warn(
+                        "Cannot delete acknowledged messages of {} below offset {}; retrying",
+                        partition,
+                        end,
+                        e);
+            }
         }
     }
 

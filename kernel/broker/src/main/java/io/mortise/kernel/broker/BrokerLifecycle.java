@@ -123,6 +123,7 @@ final class BrokerLifecycle implements AutoCloseable {
     private final Deque<Closing> closings = new ArrayDeque<>();
     private final Clock clock = new SystemClock();
     private final RandomGenerator random = SystemRandom.secure();
+    private final RunningProtocols protocols = new RunningProtocols();
     private final VirtualThreadScheduler scheduler;
     private final BrokerMetrics metrics;
     private final BrokerMemory memory;
@@ -347,6 +348,8 @@ final class BrokerLifecycle implements AutoCloseable {
                                                         "mortise-writer-" + writer.name(), writer),
                                         leadership));
         closings.push(opened.logs()::close);
+        // Queues hold their messages against retention only once they are recovered.
+        opened.logs().retainOnlyWhen(readiness::areSessionsReplayed);
         plugins.register(
                 new StorageActivator(
                         environment, opened.logs(), disks, this::topicName, stateIndex()));
@@ -384,7 +387,13 @@ final class BrokerLifecycle implements AutoCloseable {
                 Duration.ofSeconds(options.config().monitoring().oldTransactionSeconds());
         var alarms =
                 new Alarms(
-                        environment, logs.logs(), plugins, memory, this::topicName, oldTransaction);
+                        environment,
+                        logs.logs(),
+                        plugins,
+                        protocols,
+                        memory,
+                        this::topicName,
+                        oldTransaction);
         readiness.alarms(opened(alarms, Alarms::close)::active);
         return alarms;
     }
@@ -484,7 +493,9 @@ final class BrokerLifecycle implements AutoCloseable {
         var ofPlugins = new PluginTransactions(services, positions, transactions);
         SessionRegistry sessions =
                 openSessions(services, queues, () -> ofPlugins.start(positionsRead, queues));
-        var readers = new OtherReaders(served, scheduler, sessions, connectors);
+        served.specifyAutomaticTopicsWith(protocols::exchangeTopic);
+        var readers =
+                new OtherReaders(served, scheduler, sessions, connectors, protocols, readiness);
         long checkNanos = TimeUnit.SECONDS.toNanos(options.config().logs().retentionCheckSeconds());
         opened(
                 new AcknowledgedRetention(services, queues, readers, checkNanos),
@@ -509,7 +520,6 @@ final class BrokerLifecycle implements AutoCloseable {
         administration = admin;
         MessageBrowser browser = opened(new MessageBrowser(services), MessageBrowser::close);
         MessageRoutes.add(admin, served, browser, sessions.publisher(), node.tracing());
-        var protocols = new RunningProtocols();
         var dependents =
                 new TopicDependents(
                         queues,
@@ -553,14 +563,13 @@ final class BrokerLifecycle implements AutoCloseable {
         closings.push(() -> plugins.stopKinds(serving));
         plugins.start(serving);
         config.started();
-        openMonitoring(sessions, protocols, admin);
+        openMonitoring(sessions, admin);
         openControl(admin, requests);
         closings.push(readiness::stopping);
         readiness.started();
     }
 
-    private void openMonitoring(
-            SessionRegistry sessions, RunningProtocols protocols, AdminRouter admin) {
+    private void openMonitoring(SessionRegistry sessions, AdminRouter admin) {
         opened(new Monitoring(environment), Monitoring::close)
                 .health(readiness, plugins)
                 .disks(logs.logs(), disks)
@@ -621,8 +630,11 @@ final class BrokerLifecycle implements AutoCloseable {
                         metrics::text);
         router.mount(requests);
         var rules = new AccessRules(metadata);
+        boolean definitions =
+                options.config().plugin("protocol-amqp").settings().containsKey("definitionsFile");
         var warnings =
-                new UsersFileWarnings(config::users, options.config().usersFileMode(), rules);
+                new UsersFileWarnings(
+                        config::users, options.config().usersFileMode(), rules, definitions);
         SecurityRoutes.add(router, new MetadataUsers(metadata), rules, opened(security), warnings);
         ConnectorRoutes.add(router, connectors);
         ConnectorPluginRoutes.add(router, connectors.catalog());

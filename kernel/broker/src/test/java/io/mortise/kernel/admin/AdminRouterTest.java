@@ -141,7 +141,7 @@ final class AdminRouterTest {
                         () -> "metrics");
         TopicRoutes.add(router, topics, new RunningProtocols(), _ -> null);
         var rules = new AccessRules(metadata);
-        var warnings = new UsersFileWarnings(() -> null, UsersFileMode.ADDITIVE, rules);
+        var warnings = new UsersFileWarnings(() -> null, UsersFileMode.ADDITIVE, rules, false);
         SecurityRoutes.add(router, new MetadataUsers(metadata), rules, security, warnings);
         ConnectorRoutes.add(router, connectors);
     }
@@ -170,6 +170,24 @@ final class AdminRouterTest {
         String text = new String(response.body(), StandardCharsets.UTF_8);
         assertThat(response.status()).as(text).isEqualTo(status);
         return AdminJson.MAPPER.readTree(text);
+    }
+
+    @Test
+    void healthAnswersWhileOtherRequestsOccupyEverySlot() throws Exception {
+        var release = new CompletableFuture<Object>();
+        router.route("GET", "/stuck", Right.JUDGED_BY_HANDLER, _ -> release.join());
+        var stuck = new Request("GET", "/api/v1/stuck", Map.of(), null, new byte[0]);
+        try {
+            CompletableFuture<Response> last;
+            do {
+                last = router.handle(stuck).toCompletableFuture();
+            } while (!last.isDone());
+            assertThat(last.join().body()).asString().contains("BUSY");
+
+            assertThat(call(200, "GET", "/health", "").path("live").asBoolean()).isTrue();
+        } finally {
+            release.complete(Map.of());
+        }
     }
 
     private void refused(int status, String method, String path, String body, String... words)

@@ -13,6 +13,7 @@ import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,12 +43,20 @@ final class LogReader {
     /** Many readers of a loop that each load a large message would exhaust direct memory. */
     private static final int LARGE_BYTES = 2 << 20;
 
+    /** Each read holds a buffer, and thousands of queues or sessions can begin to read at once. */
+    private static final int MAX_ACTIVE_READS = 32;
+
     private final LoopTurn turn;
     private final Scheduler scheduler;
     private final boolean forClients;
 
     /** Large reads, of which only the first is being loaded. Guarded by itself. */
     private final ArrayDeque<Load> largeLoads = new ArrayDeque<>(0);
+
+    /** Reads that wait for their turn. Used on the loop, like {@link #activeReads}. */
+    private final ArrayDeque<Runnable> waitingReads = new ArrayDeque<>(0);
+
+    private int activeReads;
 
     private record Load(Partition partition, FetchedBatches batches, ReadCallback callback) {}
 
@@ -80,6 +89,34 @@ final class LogReader {
 
     /** Reads from wherever it is; {@code callback} gets parts in memory only, on the loop. */
     void read(
+            Partition partition,
+            long offset,
+            int maxBytes,
+            Visibility seen,
+            ReadCallback callback) {
+        ReadCallback thenNext =
+                (batches, refusal) -> {
+                    startNextRead();
+                    callback.completed(batches, refusal);
+                };
+        if (activeReads < MAX_ACTIVE_READS) {
+            activeReads++;
+            startRead(partition, offset, maxBytes, seen, thenNext);
+        } else {
+            waitingReads.add(() -> startRead(partition, offset, maxBytes, seen, thenNext));
+        }
+    }
+
+    private void startNextRead() {
+        Runnable next = waitingReads.poll();
+        if (next == null) {
+            activeReads--;
+        } else {
+            turn.execute(next);
+        }
+    }
+
+    private void startRead(
             Partition partition,
             long offset,
             int maxBytes,
@@ -159,12 +196,15 @@ final class LogReader {
 
     /** Returns false if the loop has ended, so that {@code callback} will not be called. */
     private boolean load(Partition partition, FetchedBatches batches, ReadCallback callback) {
-        ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(batches.sizeInBytes());
+        ByteBuf bytes = Unpooled.EMPTY_BUFFER;
         try (batches) {
+            bytes = PooledByteBufAllocator.DEFAULT.directBuffer(batches.sizeInBytes());
             for (FetchedBatches.Part part : batches.parts()) {
                 load(part, bytes);
             }
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            // Also without direct memory: a read that never completes would keep its turn.
+
             bytes.release();
             String name = "topic '" + partition.topic().name() + "' partition " + partition.index();
             LOG.warn("{} cannot be read", name, e);

@@ -38,6 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -71,6 +72,7 @@ public final class LogHost implements AutoCloseable {
     private final LogsByDirectory kept;
     private final Compactor compactor;
     private final List<Registration> maintenance;
+    private volatile BooleanSupplier holdsKnown = () -> true;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** As the other, with one directory, that is taken as it is. */
@@ -235,6 +237,11 @@ public final class LogHost implements AutoCloseable {
         context.budget().set(budget);
     }
 
+    /** Suspends retention while the condition is false, because holds may still be missing. */
+    public void retainOnlyWhen(BooleanSupplier condition) {
+        holdsKnown = condition;
+    }
+
     /** Reads the free space of all disks, which other programs may have filled. May block. */
     public void checkDiskSpace() {
         disksInService().forEach(DiskGuard::check);
@@ -371,12 +378,12 @@ public final class LogHost implements AutoCloseable {
 
     /** What readers found damaged, of logs that are open and still hold it. */
     public List<DamagedRange> damaged() {
-        logs.forEach(
-                (id, log) -> {
-                    if (log.storage() != null) {
-                        context.damage().keep(id, log.logStartOffset(), log.logEndOffset());
-                    }
-                });
+        for (LogId id : context.damage().logs()) {
+            PartitionLog log = logs.get(id);
+            if (log != null && log.storage() != null) {
+                context.damage().keep(id, log.logStartOffset(), log.logEndOffset());
+            }
+        }
         return context.damage().all();
     }
 
@@ -518,13 +525,16 @@ public final class LogHost implements AutoCloseable {
     }
 
     private void retain() {
+        if (!holdsKnown.getAsBoolean()) {
+            return;
+        }
         long now = context.clock().wallMillis();
         for (PartitionLog log : logs.values()) {
             try {
                 log.status().expireProducers(now - context.options().producerExpiryMillis());
                 log.trimming().retain(now);
             } catch (RuntimeException e) {
-                LOG.error("{}: retention failed", log.logId(), e);
+                LOG.error("{}: retention failed", log, e);
             }
         }
     }

@@ -18,10 +18,14 @@
     <description>The administration API of a broker over HTTP.</description>
 
     <properties>
-        <mortise.architecture.libraries>io.netty com.fasterxml.jackson</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.netty io.mortise.connections com.fasterxml.jackson</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-connections</artifactId>
+        </dependency>
         <dependency>
             <groupId>io.netty</groupId>
             <artifactId>netty-common</artifactId>

@@ -39,6 +39,11 @@ public final class FrameReservation implements MemoryBudget.Holder {
          * it has stopped reading for a reason of its own.
          */
         void frameStalled(Refusal refusal);
+
+        /** Returns false if the client has not logged in yet, so that it must not delay others. */
+        default boolean isLoggedIn() {
+            return true;
+        }
     }
 
     public FrameReservation(MemoryBudget budget, Executor loop, Reader reader) {
@@ -47,18 +52,26 @@ public final class FrameReservation implements MemoryBudget.Holder {
         this.reader = reader;
     }
 
+    /** Returns true if an incomplete frame needs a reservation before more of it is read. */
+    public static boolean isNeeded(int frameBytes, int arrivedBytes) {
+        return frameBytes > MemoryBudget.SMALL_BYTES && arrivedBytes > UNRESERVED_BYTES;
+    }
+
     /**
      * Reports how much of an incomplete frame has arrived.
      *
      * @return true if memory is reserved for the whole frame
      */
     public boolean arriving(int frameBytes, int arrivedBytes) {
-        if (frameBytes <= MemoryBudget.SMALL_BYTES || arrivedBytes <= UNRESERVED_BYTES) {
+        if (!isNeeded(frameBytes, arrivedBytes)) {
             return false;
         }
         releaseCompleted();
         if (reservation == null) {
-            reservation = budget.reserve(frameBytes, loop, this);
+            reservation =
+                    reader.isLoggedIn()
+                            ? budget.reserve(frameBytes, loop, this)
+                            : budget.reserveBeforeLogin(frameBytes, loop, this);
         }
         reservation.received(arrivedBytes - reportedBytes);
         reportedBytes = arrivedBytes;

@@ -46,7 +46,7 @@ public interface MemoryBudget {
      * Reserves the whole declared size of a frame or body. If the result is not {@linkplain
      * Reservation#isGranted granted}, the caller stops reading until {@link Holder#granted} is
      * called. Reservations are granted in the order of these calls. One that is larger than the
-     * pool is granted when no other is held.
+     * pool is granted when the pool is nearly unused.
      *
      * <p>A connection that needs to read on to complete one reservation must not wait for another,
      * which could deadlock. It uses {@link #tryReserve} or {@link #charge} for the second.
@@ -55,6 +55,14 @@ public interface MemoryBudget {
      *     on that loop
      */
     Reservation reserve(long bytes, Executor loop, Holder holder);
+
+    /**
+     * As {@link #reserve}, for a client that has not logged in. Such clients share a smaller pool
+     * of their own, so they cannot delay those that have.
+     */
+    default Reservation reserveBeforeLogin(long bytes, Executor loop, Holder holder) {
+        return reserve(bytes, loop, holder);
+    }
 
     /**
      * Reserves bytes if that is possible without waiting and without overtaking a caller that

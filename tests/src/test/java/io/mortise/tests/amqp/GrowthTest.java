@@ -3,6 +3,7 @@
 package io.mortise.tests.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
@@ -189,6 +190,38 @@ class GrowthTest {
             var unacknowledged = new CountDownLatch(200_000);
             confirmed.basicConsume("q", false, (_, _) -> unacknowledged.countDown(), _ -> {});
             unacknowledged.await();
+        }
+    }
+
+    @Test
+    void consumersOfAChannelEndAtTheLimit() throws Exception {
+        Connection connection = factory.newConnection();
+        Channel channel = connection.createChannel();
+        channel.queueDeclare("q", true, false, false, null);
+        for (int i = 0; i < 10_000; i++) {
+            channel.basicConsume("q", true, "t".repeat(240) + i, (_, _) -> {}, _ -> {});
+        }
+        assertThat(channel.consumerCount("q")).isEqualTo(10_000);
+        assertThatThrownBy(() -> channel.basicConsume("q", true, (_, _) -> {}, _ -> {}))
+                .hasStackTraceContaining("maximum (10000) of consumers");
+        connection.abort();
+    }
+
+    @Test
+    void bindingsToOneQueueEndAtTheLimit() throws Exception {
+        try (Connection connection = factory.newConnection()) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("q", false, false, false, null);
+            for (int i = 0; i < 50_000; i++) {
+                channel.queueBindNoWait("q", "amq.direct", "key" + i, null);
+            }
+            assertThatThrownBy(() -> channel.queueBind("q", "amq.direct", "more"))
+                    .hasStackTraceContaining("limit of 50000 bindings");
+            Channel other = connection.createChannel();
+            other.confirmSelect();
+            other.basicPublish("amq.direct", "key49999", null, new byte[1]);
+            other.waitForConfirmsOrDie();
+            assertThat(other.messageCount("q")).isEqualTo(1);
         }
     }
 }

@@ -37,6 +37,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,6 +103,26 @@ class SaslTest {
         script.close();
         root.close();
         broker.close();
+    }
+
+    @Test
+    void onlySmallRequestsAreReadBeforeTheLogin() throws IOException {
+        assertThat(answersApiVersions(100_000)).isTrue();
+        assertThat(answersApiVersions(1_000_000)).isFalse();
+    }
+
+    private boolean answersApiVersions(int bytes) throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), broker.port("kafka"))) {
+            socket.getOutputStream()
+                    .write(
+                            ByteBuffer.allocate(4 + bytes)
+                                    .putInt(bytes)
+                                    .putShort((short) 18)
+                                    .array());
+            return socket.getInputStream().read() >= 0;
+        } catch (SocketException reset) {
+            return false;
+        }
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessagingServiceGrpc;
 import apache.rocketmq.v2.Resource;
@@ -29,10 +30,12 @@ import org.apache.rocketmq.shaded.io.grpc.Metadata;
 import org.apache.rocketmq.shaded.io.grpc.stub.MetadataUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -42,6 +45,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -73,6 +77,7 @@ final class MemoryBudgetTest {
                                 "auth-builtin",
                                 "admin-http",
                                 "protocol-mqtt",
+                                "protocol-amqp",
                                 "protocol-kafka",
                                 "protocol-rocketmq")
                         .heap(new SimulatedHeap())
@@ -100,6 +105,9 @@ final class MemoryBudgetTest {
                 assertThat(kafka.produce("old", id, new byte[1])).isEqualTo(Errors.NONE);
             }
             assertThat(commitRocketMq("known", "old")).isNull();
+
+            assertThat(kafka.join("uncommitted", "first", "old")).isEqualTo(Errors.NONE);
+            assertThat(kafka.joinClassic("classic", 10)).isEqualTo(Errors.MEMBER_ID_REQUIRED);
 
             liveBytes = 90 << 20;
             Await.until(
@@ -135,6 +143,10 @@ final class MemoryBudgetTest {
             assertThat(kafka.initTransactions("known")).isEqualTo(Errors.NONE);
             assertThat(kafka.produce("old", 1_000_000, new byte[1])).isEqualTo(Errors.NONE);
             assertThat(commitRocketMq("known", "old")).isNull();
+            assertThat(kafka.join("uncommitted", "second", "old")).isEqualTo(Errors.NONE);
+            assertThat(kafka.joinClassic("classic", 10)).isEqualTo(Errors.MEMBER_ID_REQUIRED);
+            http.publish("other", 1);
+            assertThat(pullAndCommit("known", "other")).isNotEmpty();
             http.publish("old", 1);
             assertThat(http.call("DELETE", "/api/v1/topics/other", "").statusCode()).isEqualTo(200);
 
@@ -156,6 +168,15 @@ final class MemoryBudgetTest {
             for (Callable<?> small : publishers(10)) {
                 small.call();
             }
+            try (Socket stranger = RawClients.connect(broker.port("amqp-management"))) {
+                assertThat(
+                                RawClients.status(
+                                        stranger,
+                                        RawClients.MANAGEMENT_PUBLISH,
+                                        "none",
+                                        new byte[LARGE]))
+                        .isEqualTo(401);
+            }
             assertThat(large).noneMatch(Future::isDone);
         }
         for (Future<?> each : large) {
@@ -163,6 +184,7 @@ final class MemoryBudgetTest {
         }
         Await.until("an empty pool", () -> http.metric("mortise_memory_transit_bytes") == 0);
 
+        assertPipelinedManagementRequestsAreAnsweredInOrder();
         try (var leaving = new Socket(InetAddress.getLoopbackAddress(), broker.port("kafka"))) {
             leaving.getOutputStream().write(ByteBuffer.allocate(100_000).putInt(LARGE).array());
             Await.until("a reservation", () -> http.metric("mortise_memory_transit_bytes") > 0);
@@ -192,6 +214,51 @@ final class MemoryBudgetTest {
                                         + subscriptions
                                         + "]}]}"))
                 .contains("at most 10000 subscriptions");
+        assertThat(heartbeat(producerGroups(10_000))).isNull();
+        assertThat(heartbeat(producerGroups(10_001))).contains("10000 groups at most");
+    }
+
+    @Test
+    @Tag("deep")
+    void clientsOfOneGrpcConnectionEndAtTheLimit() {
+        assertThat(sendGrpc(1, 1_024)).isEqualTo(Code.OK);
+        assertThat(sendGrpc(1, 1_025)).isEqualTo(Code.TOO_MANY_REQUESTS);
+    }
+
+    private static String producerGroups(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(it -> "{'groupName':'g" + it + "'}")
+                .collect(Collectors.joining(",", "{'clientID':'c','producerDataSet':[", "]}"));
+    }
+
+    /** Returns the messages of a RocketMQ pull that also commits an offset. */
+    private byte[] pullAndCommit(String group, String topic) throws Exception {
+        var fields = new HashMap<>(Map.of("consumerGroup", group, "topic", topic, "queueId", "0"));
+        fields.putAll(Map.of("sysFlag", "5", "commitOffset", "0", "subscription", "*"));
+        fields.putAll(Map.of("queueOffset", "0", "maxMsgNums", "1"));
+        return RawClients.callRemoting(broker.port("rocketmq"), 11, fields, new byte[0]).getBody();
+    }
+
+    private void assertPipelinedManagementRequestsAreAnsweredInOrder() throws Exception {
+        var requests = new ByteArrayOutputStream();
+        byte[] message = RawClients.managementMessage("q", LARGE);
+        requests.write(RawClients.head("PUT /api/queues/%2F/q", RawClients.GUEST, 0));
+        for (String who : List.of("none", RawClients.GUEST)) {
+            requests.write(RawClients.head(RawClients.MANAGEMENT_PUBLISH, who, message.length));
+            requests.write(message);
+        }
+        requests.write(RawClients.head("HEAD /api/queues", RawClients.GUEST, 0));
+        requests.write("GET /nothing HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        try (Socket socket = RawClients.connect(broker.port("amqp-management"))) {
+            requests.writeTo(socket.getOutputStream());
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .containsSubsequence(
+                            "201 Created",
+                            "401 Unauthorized",
+                            "\"routed\":true",
+                            "200 OK",
+                            "\r\n\r\nHTTP/1.1 404");
+        }
     }
 
     private String heartbeat(String json) throws Exception {
@@ -227,35 +294,60 @@ final class MemoryBudgetTest {
                     RawClients.sendRemoting(broker.port("rocketmq"), "old", bytes);
                     return bytes;
                 },
-                () -> assertThat(sendGrpc(bytes)).isEqualTo(Code.OK),
+                () -> assertThat(sendGrpc(bytes, 1)).isEqualTo(Code.OK),
+                () -> {
+                    try (Socket socket = RawClients.connect(broker.port("amqp-management"))) {
+                        return assertThat(
+                                        RawClients.status(
+                                                socket,
+                                                RawClients.MANAGEMENT_PUBLISH,
+                                                RawClients.GUEST,
+                                                RawClients.managementMessage("q", bytes)))
+                                .isEqualTo(200);
+                    }
+                },
                 () -> {
                     http.publish("old", bytes);
                     return bytes;
                 });
     }
 
-    private Code sendGrpc(int bytes) {
+    /** Sends as the last of several clients of one connection, each of which logs in first. */
+    private Code sendGrpc(int bytes, int clients) {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", broker.port("rocketmq-grpc"))
                         .usePlaintext()
                         .build();
         try {
-            var headers = new Metadata();
-            headers.put(
-                    Metadata.Key.of("x-mq-client-id", Metadata.ASCII_STRING_MARSHALLER), "client");
+            for (int i = 1; i <= clients; i++) {
+                assertThat(
+                                stub(channel, i)
+                                        .heartbeat(HeartbeatRequest.getDefaultInstance())
+                                        .hasStatus())
+                        .isTrue();
+            }
             var message =
                     Message.newBuilder()
                             .setTopic(Resource.newBuilder().setName("old"))
                             .setBody(ByteString.copyFrom(new byte[bytes]))
                             .setSystemProperties(SystemProperties.newBuilder().setMessageId("id"));
-            return MessagingServiceGrpc.newBlockingStub(channel)
-                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+            return stub(channel, clients)
                     .sendMessage(SendMessageRequest.newBuilder().addMessages(message).build())
                     .getStatus()
                     .getCode();
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    private static MessagingServiceGrpc.MessagingServiceBlockingStub stub(
+            ManagedChannel channel, int client) {
+        var headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("x-mq-client-id", Metadata.ASCII_STRING_MARSHALLER),
+                "client" + client);
+        return MessagingServiceGrpc.newBlockingStub(channel)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     private final class SimulatedHeap implements Heap {

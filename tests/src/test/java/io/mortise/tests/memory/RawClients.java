@@ -47,16 +47,21 @@ import java.util.stream.IntStream;
 
 /** Clients that send exactly the requests that a test names, without retries. */
 final class RawClients {
+    /** The credentials guest:guest. */
+    static final String GUEST = "Basic Z3Vlc3Q6Z3Vlc3Q=";
+
+    static final String MANAGEMENT_PUBLISH = "POST /api/exchanges/%2F/amq.default/publish";
+
     private RawClients() {}
 
-    private static Socket connect(int port) throws IOException {
+    static Socket connect(int port) throws IOException {
         var socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(120_000);
         socket.setTcpNoDelay(true);
         return socket;
     }
 
-    private static byte[] readFrame(Socket socket) throws IOException {
+    static byte[] readFrame(Socket socket) throws IOException {
         var in = new DataInputStream(socket.getInputStream());
         return in.readNBytes(in.readInt());
     }
@@ -86,13 +91,23 @@ final class RawClients {
         }
     }
 
+    /** Connects to RocketMQ's remoting listener, and logs in with a first request. */
+    static Socket connectRemoting(int port) throws IOException {
+        Socket socket = connect(port);
+        int getClusterInfo = 106;
+        socket.getOutputStream()
+                .write(RemotingCommand.createRequestCommand(getClusterInfo, null).encode().array());
+        readFrame(socket);
+        return socket;
+    }
+
     /** Sends one request of RocketMQ's remoting protocol, and returns its response. */
     static RemotingCommand callRemoting(int port, int code, Map<String, String> fields, byte[] body)
             throws Exception {
         RemotingCommand request = RemotingCommand.createRequestCommand(code, null);
         request.setExtFields(new HashMap<>(fields));
         request.setBody(body);
-        try (Socket socket = connect(port)) {
+        try (Socket socket = connectRemoting(port)) {
             socket.getOutputStream().write(request.encode().array());
             return RemotingCommand.decode(readFrame(socket));
         }
@@ -116,6 +131,34 @@ final class RawClients {
                         "0");
         RemotingCommand response = callRemoting(port, 10, fields, new byte[bytes]);
         assertThat(response.getCode()).as(response.getRemark()).isZero();
+    }
+
+    /** Returns the head of an HTTP request. */
+    static byte[] head(String methodAndPath, String authorization, int bodyBytes) {
+        return "%s HTTP/1.1\r\nHost: localhost\r\nAuthorization: %s\r\nContent-Length: %d\r\n\r\n"
+                .formatted(methodAndPath, authorization, bodyBytes)
+                .getBytes(UTF_8);
+    }
+
+    /** Sends an HTTP request, and reads no more of the response than its status. */
+    static int status(Socket socket, String methodAndPath, String authorization, byte[] body)
+            throws IOException {
+        socket.getOutputStream().write(head(methodAndPath, authorization, body.length));
+        socket.getOutputStream().write(body);
+        return Integer.parseInt(
+                new String(socket.getInputStream().readNBytes(12), UTF_8).substring(9));
+    }
+
+    /** Encodes JSON that is written with single quotes. */
+    static byte[] json(String text) {
+        return text.replace('\'', '"').getBytes(UTF_8);
+    }
+
+    /** Returns the body with which RabbitMQ's management API publishes to a queue. */
+    static byte[] managementMessage(String queue, int bytes) {
+        return json(
+                "{'routing_key':'%s','properties':{},'payload_encoding':'string','payload':'%s'}"
+                        .formatted(queue, "x".repeat(bytes)));
     }
 
     /** The HTTP API with the admin token. */

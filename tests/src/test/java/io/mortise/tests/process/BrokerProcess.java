@@ -340,6 +340,11 @@ public final class BrokerProcess implements AutoCloseable {
         return rocketMqPort;
     }
 
+    /** Returns the port of RabbitMQ's management API. */
+    public int managementPort() {
+        return managementPort;
+    }
+
     /** A client of RabbitMQ's; does not come back by itself. */
     Connection amqp() throws IOException, TimeoutException {
         ConnectionFactory factory = new ConnectionFactory();

@@ -28,6 +28,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
 
     private final HeapBudget state;
     private final TransitPool transit;
+    private final TransitPool beforeLogin;
     private final AtomicLong responseBytes = new AtomicLong();
     private final Registration sampling;
 
@@ -45,6 +46,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
                         "Requests for new state that were refused");
         this.state = new HeapBudget(heap, clock, refusals);
         this.transit = new TransitPool(transitBytes, clock);
+        this.beforeLogin = new TransitPool(transitBytes / 4, clock);
         registerGauges(metrics);
         this.sampling = scheduler.repeat(this::sample, SAMPLE_NANOS);
     }
@@ -74,6 +76,11 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     @Override
     public Reservation reserve(long bytes, Executor loop, Holder holder) {
         return transit.reserve(bytes, loop, holder);
+    }
+
+    @Override
+    public Reservation reserveBeforeLogin(long bytes, Executor loop, Holder holder) {
+        return beforeLogin.reserve(bytes, loop, holder);
     }
 
     @Override
@@ -115,7 +122,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
         metrics.gauge(
                 "mortise_memory_transit_bytes",
                 "Bytes reserved for large frames and bodies",
-                transit::usedBytes);
+                () -> transit.usedBytes() + beforeLogin.usedBytes());
         metrics.gauge(
                 "mortise_memory_transit_limit_bytes",
                 "Bytes that can be reserved for large frames and bodies",
@@ -123,7 +130,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
         metrics.gauge(
                 "mortise_memory_transit_waiting",
                 "Large frames and bodies that wait for memory",
-                transit::waiting);
+                () -> transit.waiting() + beforeLogin.waiting());
         metrics.gauge(
                 "mortise_memory_response_bytes",
                 "Bytes that large responses hold until they are sent",
@@ -133,6 +140,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     private void sample() {
         state.sample();
         transit.reportStalls();
+        beforeLogin.reportStalls();
     }
 
     @Override

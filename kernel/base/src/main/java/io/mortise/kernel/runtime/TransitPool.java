@@ -83,8 +83,12 @@ final class TransitPool {
         return held.stream().filter(claim -> claim.endsPeriodStalled(now)).toList();
     }
 
+    /**
+     * A frame of any size fits a pool that is nearly unused. Charges do not wait, so under steady
+     * traffic the pool is never entirely unused, and such a frame would block all behind it.
+     */
     private boolean fits(long bytes) {
-        return usedBytes == 0 || bytes <= limitBytes - usedBytes;
+        return usedBytes <= limitBytes / 8 || bytes <= limitBytes - usedBytes;
     }
 
     private void hold(Claim claim) {

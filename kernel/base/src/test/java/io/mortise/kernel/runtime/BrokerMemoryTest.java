@@ -114,8 +114,20 @@ final class BrokerMemoryTest {
     }
 
     @Test
-    void aFrameLargerThanThePoolIsGrantedAlone() {
-        Registration other = memory.charge(1);
+    void clientsThatHaveNotLoggedInDelayOnlyEachOther() {
+        Reservation first =
+                memory.reserveBeforeLogin(50 * MB, Runnable::run, new Recorder("first"));
+        Reservation second = memory.reserveBeforeLogin(MB, Runnable::run, new Recorder("second"));
+        assertThat(second.isGranted()).isFalse();
+        assertThat(reserve("known", 10).isGranted()).isTrue();
+        first.close();
+        assertThat(second.isGranted()).isTrue();
+    }
+
+    @Test
+    void aFrameLargerThanThePoolIsGrantedWhenThatIsNearlyUnused() {
+        memory.charge(MB);
+        Registration other = memory.charge(MB);
         Reservation large = reserve("large", 50);
         assertThat(large.isGranted()).isFalse();
         other.close();

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,11 +36,26 @@ public final class AdminCall {
     private final Request request;
     private final CallerRights rights;
     private final Map<String, String> variables;
+    private final Consumer<Runnable> idle;
 
     AdminCall(Request request, CallerRights rights, Map<String, String> variables) {
+        this(request, rights, variables, Runnable::run);
+    }
+
+    AdminCall(
+            Request request,
+            CallerRights rights,
+            Map<String, String> variables,
+            Consumer<Runnable> idle) {
         this.request = request;
         this.rights = rights;
         this.variables = Map.copyOf(variables);
+        this.idle = idle;
+    }
+
+    /** Runs a long wait, during which other requests may use this one's {@link WorkingMemory}. */
+    void idle(Runnable wait) {
+        idle.accept(wait);
     }
 
     /** The part of the path that the pattern names. */

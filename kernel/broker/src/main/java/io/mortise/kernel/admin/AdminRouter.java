@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Finds who answers a request and turns what goes wrong into answers. Any thread. */
@@ -36,6 +37,9 @@ public final class AdminRouter implements Administration {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRouter.class);
     private static final String ROOT = "/api/v1";
     private static final int MAX_AT_ONCE = 64;
+
+    /** Requests that take turns are counted apart, so that they leave room for all others. */
+    private static final int MAX_TAKING_TURNS = 256;
 
     /** Their answers have a {@code next}, which they take as {@code from}. */
     private static final List<String> FOLLOWED =
@@ -52,6 +56,8 @@ public final class AdminRouter implements Administration {
     private final List<Route> routes = new CopyOnWriteArrayList<>();
     private final List<AdminResource> resources = new CopyOnWriteArrayList<>();
     private final AtomicInteger running = new AtomicInteger();
+    private final AtomicInteger takingTurns = new AtomicInteger();
+    private final WorkingMemory memory = new WorkingMemory();
 
     /**
      * @param security judges everybody but the owner
@@ -117,13 +123,23 @@ public final class AdminRouter implements Administration {
     @Override
     public CompletionStage<Response> handle(Caller caller, Request request) {
         CompletableFuture<Response> answer = new CompletableFuture<>();
-        if (running.incrementAndGet() > MAX_AT_ONCE) {
-            running.decrementAndGet();
-            answer.complete(
-                    refused(Reason.BUSY, MAX_AT_ONCE + " administrative requests run already"));
+        WorkingMemory.Share share = memory.shareOf(request);
+        AtomicInteger count = share == null ? running : takingTurns;
+        int limit = share == null ? MAX_AT_ONCE : MAX_TAKING_TURNS;
+        if (count.incrementAndGet() > limit) {
+            count.decrementAndGet();
+            answer.complete(refused(Reason.BUSY, limit + " administrative requests run already"));
         } else {
             scheduler.execute(
-                    () -> answer.complete(recorded(caller, request, run(caller, request))));
+                    () -> {
+                        Response response;
+                        try {
+                            response = run(caller, request, share);
+                        } finally {
+                            count.decrementAndGet();
+                        }
+                        answer.complete(recorded(caller, request, response));
+                    });
         }
         return answer;
     }
@@ -187,9 +203,13 @@ public final class AdminRouter implements Administration {
         return new CallerRights(security, caller);
     }
 
-    private Response run(Caller caller, Request request) {
+    private Response run(Caller caller, Request request, WorkingMemory.@Nullable Share share) {
+        if (share != null) {
+            share.acquire();
+        }
         try {
-            return dispatch(rights(caller), request);
+            return dispatch(
+                    rights(caller), request, share == null ? Runnable::run : share::lendDuring);
         } catch (RefusedException e) {
             return AdminJson.refused(e.refusal());
         } catch (CompletionException e) {
@@ -199,7 +219,9 @@ public final class AdminRouter implements Administration {
         } catch (Exception e) {
             return bug(request, e);
         } finally {
-            running.decrementAndGet();
+            if (share != null) {
+                share.release();
+            }
         }
     }
 
@@ -208,7 +230,8 @@ public final class AdminRouter implements Administration {
         return refused(Reason.INTERNAL_ERROR, "the request failed; see the broker's log");
     }
 
-    private Response dispatch(CallerRights rights, Request request) throws Exception {
+    private Response dispatch(CallerRights rights, Request request, Consumer<Runnable> idle)
+            throws Exception {
         for (AdminResource resource : resources) {
             if (resource.owns(request.path())) {
                 return resource.handle(rights, request);
@@ -219,7 +242,7 @@ public final class AdminRouter implements Administration {
         for (Route route : routes) {
             Map<String, String> variables = match(route.pattern, path);
             if (variables != null && route.method.equals(request.method())) {
-                AdminCall call = new AdminCall(request, rights, variables);
+                AdminCall call = new AdminCall(request, rights, variables, idle);
                 route.right.check(call);
                 return AdminJson.ok(route.handler.handle(call));
             }

@@ -93,7 +93,8 @@ public final class MessageRoutes {
                         ? browser.follow(
                                 wanted,
                                 positions(wanted, query.text("from")),
-                                TimeUnit.SECONDS.toNanos(seconds))
+                                TimeUnit.SECONDS.toNanos(seconds),
+                                call::idle)
                         : browser.newest(wanted);
         Map<String, Object> answer = new LinkedHashMap<>();
         answer.put("topic", selection.topic().name());

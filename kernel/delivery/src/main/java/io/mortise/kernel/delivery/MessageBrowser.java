@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -177,8 +178,13 @@ public final class MessageBrowser implements AutoCloseable {
         return positions;
     }
 
-    /** As {@link #read}; where nothing is there yet, waits so long for a message. */
-    public Found follow(Query query, SortedMap<Integer, Long> positions, long nanos) {
+    /**
+     * As {@link #read}; where nothing is there yet, waits so long for a message.
+     *
+     * @param idle runs each wait, during which no message is held
+     */
+    public Found follow(
+            Query query, SortedMap<Integer, Long> positions, long nanos, Consumer<Runnable> idle) {
         Found found = read(query, positions);
         if (!found.messages().isEmpty() || nanos <= 0 || !waiting.tryAcquire()) {
             return found;
@@ -190,8 +196,9 @@ public final class MessageBrowser implements AutoCloseable {
                     && found.end()
                     && !over.isDone()
                     && !closing.isDone()) {
-                await(query.partitions(), found.next(), over);
-                found = read(query, found.next());
+                SortedMap<Integer, Long> next = found.next();
+                idle.accept(() -> await(query.partitions(), next, over));
+                found = read(query, next);
             }
             return found;
         } finally {

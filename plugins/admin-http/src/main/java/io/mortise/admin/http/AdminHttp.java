@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.admin.http;
 
+import io.mortise.connections.http.BodyMemory;
+import io.mortise.connections.http.UnsentResponses;
 import io.mortise.spi.admin.AdminContext;
 import io.mortise.spi.admin.AdminProvider;
 import io.mortise.spi.protocol.Connection;
@@ -11,6 +13,7 @@ import io.mortise.spi.protocol.Protocol;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
@@ -20,6 +23,9 @@ public final class AdminHttp implements AdminProvider {
     private static final int DEFAULT_PORT = 8080;
     private static final int FIRST_FRAME_TIMEOUT_SECONDS = 10;
 
+    /** Enough for a message of 16 MB in base64. */
+    private static final long MIN_JSON_LIMIT_BYTES = 24 << 20;
+
     @Override
     public Protocol start(AdminContext context) {
         int maxBodyBytes =
@@ -27,9 +33,11 @@ public final class AdminHttp implements AdminProvider {
                         Math.min(Integer.MAX_VALUE, context.config().integer("maxBodyBytes")));
         ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
         ChannelGroup streams = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+        var unsent = new UnsentResponses(context.broker().memory());
         context.listen(
                 new ListenerSpec("admin", DEFAULT_PORT, Detector.ANY, FIRST_FRAME_TIMEOUT_SECONDS),
-                connection -> accept(context, connections, streams, maxBodyBytes, connection));
+                connection ->
+                        accept(context, connections, streams, unsent, maxBodyBytes, connection));
         return new Running(connections);
     }
 
@@ -37,6 +45,7 @@ public final class AdminHttp implements AdminProvider {
             AdminContext context,
             ChannelGroup connections,
             ChannelGroup streams,
+            UnsentResponses unsent,
             int maxBodyBytes,
             Connection connection) {
         connections.add(connection.channel());
@@ -44,15 +53,27 @@ public final class AdminHttp implements AdminProvider {
         var callers =
                 new Callers(context.administration(), context.broker().security(), connection);
         var gate = new CallerGate(callers);
+        var bodies =
+                new BodyMemory(
+                        context.broker().memory(),
+                        maxBodyBytes,
+                        AdminHttp::heapLimit,
+                        (status, why) -> Responses.problem(status, why.reason(), why.message()));
+        pipeline.addLast(unsent.newHandler());
         pipeline.addLast(new HttpServerCodec());
         pipeline.addLast(new FlowControlHandler()); // one read may bring several requests
         pipeline.addLast(new WebSocketUpgrades(connection, connections));
         pipeline.addLast(gate);
-        pipeline.addLast(
-                new BodyMemory(
-                        context.broker().memory(), maxBodyBytes, Runtime.getRuntime().maxMemory()));
+        pipeline.addLast(bodies);
         pipeline.addLast(new WholeRequests(maxBodyBytes));
-        pipeline.addLast(new ResourceHandler(context, callers, gate::caller, streams));
+        pipeline.addLast(
+                new ResourceHandler(context, callers, gate::caller, streams, bodies, unsent));
+    }
+
+    private static long heapLimit(HttpRequest request) {
+        long heap = Runtime.getRuntime().maxMemory();
+        boolean upload = request.uri().startsWith("/api/v1/plugins");
+        return upload ? heap / 3 : Math.max(MIN_JSON_LIMIT_BYTES, heap / 12);
     }
 
     /** What runs between start and stop. */

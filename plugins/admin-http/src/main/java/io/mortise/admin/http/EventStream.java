@@ -4,6 +4,7 @@ package io.mortise.admin.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.connections.http.UnsentResponses;
 import io.mortise.spi.Reason;
 import io.mortise.spi.admin.Administration.Caller;
 import io.mortise.spi.admin.Administration.Event;
@@ -43,6 +44,7 @@ final class EventStream {
 
     private final ChannelHandlerContext context;
     private final Callers callers;
+    private final UnsentResponses unsent;
     private final Authorization shown;
     private final Request request;
     private @Nullable String after;
@@ -50,9 +52,14 @@ final class EventStream {
     private int silentRounds;
 
     private EventStream(
-            ChannelHandlerContext context, Callers callers, Authorization shown, Request request) {
+            ChannelHandlerContext context,
+            Callers callers,
+            UnsentResponses unsent,
+            Authorization shown,
+            Request request) {
         this.context = context;
         this.callers = callers;
+        this.unsent = unsent;
         this.shown = shown;
         this.request = request;
     }
@@ -71,6 +78,7 @@ final class EventStream {
             ChannelHandlerContext context,
             Callers callers,
             ChannelGroup streams,
+            UnsentResponses unsent,
             HttpRequest head,
             Request request) {
         Authorization shown = Authorization.of(head);
@@ -85,7 +93,7 @@ final class EventStream {
             return;
         }
         streams.add(context.channel());
-        var stream = new EventStream(context, callers, shown, request);
+        var stream = new EventStream(context, callers, unsent, shown, request);
         stream.after = head.headers().get("last-event-id");
         stream.identify();
     }
@@ -120,6 +128,12 @@ final class EventStream {
             end(Responses.of(event.response()));
         } else if (begun && id.equals(after)) {
             silence();
+        } else if (!unsent.hasRoom(event.response().body().length)) {
+            if (begun) {
+                silence(); // the same event is read again
+            } else {
+                end(Responses.noRoom());
+            }
         } else {
             begin();
             after = id;

@@ -4,7 +4,10 @@ package io.mortise.admin.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.mortise.connections.http.BodyMemory;
+import io.mortise.connections.http.UnsentResponses;
 import io.mortise.spi.Reason;
+import io.mortise.spi.Registration;
 import io.mortise.spi.admin.AdminContext;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Caller;
@@ -46,6 +49,8 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
     private final Callers callers;
     private final Supplier<@Nullable Caller> caller;
     private final ChannelGroup streams;
+    private final BodyMemory bodies;
+    private final UnsentResponses unsent;
 
     /**
      * @param caller who sent the present request; null if it is one for everybody
@@ -55,12 +60,16 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
             AdminContext plugin,
             Callers callers,
             Supplier<@Nullable Caller> caller,
-            ChannelGroup streams) {
+            ChannelGroup streams,
+            BodyMemory bodies,
+            UnsentResponses unsent) {
         this.plugin = plugin;
         this.administration = plugin.administration();
         this.callers = callers;
         this.caller = caller;
         this.streams = streams;
+        this.bodies = bodies;
+        this.unsent = unsent;
     }
 
     @Override
@@ -95,7 +104,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
         } else if (uri.rawPath().equals("/metrics")) {
             send(context, request, aside(() -> metrics(who)));
         } else if (EventStream.wanted(request)) {
-            EventStream.open(context, callers, streams, request, forwarded(request, uri));
+            EventStream.open(context, callers, streams, unsent, request, forwarded(request, uri));
         } else {
             send(
                     context,
@@ -194,6 +203,9 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
             HttpRequest request,
             CompletionStage<FullHttpResponse> answer) {
         boolean keepAlive = HttpUtil.isKeepAlive(request);
+        boolean repeatable = request.method().equals(HttpMethod.GET);
+        Registration body = bodies.take();
+        answer.whenComplete((_, _) -> body.close());
         context.channel().config().setAutoRead(false);
         answer.whenCompleteAsync(
                 (response, failed) -> {
@@ -201,11 +213,19 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
                         LOG.error("A request over HTTP failed", failed);
                         context.close();
                     } else {
-                        Responses.send(context, keepAlive, response)
+                        Responses.send(context, keepAlive, repeatable ? ifRoom(response) : response)
                                 .addListener(_ -> context.channel().config().setAutoRead(true));
                     }
                 },
                 context.executor());
+    }
+
+    private FullHttpResponse ifRoom(FullHttpResponse response) {
+        if (unsent.hasRoom(response.content().readableBytes())) {
+            return response;
+        }
+        response.release();
+        return Responses.noRoom();
     }
 
     @Override

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.admin.http;
 
+import io.mortise.connections.http.UnsentResponses;
 import io.mortise.spi.Reason;
 import io.mortise.spi.admin.Administration;
 import io.netty.buffer.Unpooled;
@@ -56,6 +57,14 @@ final class Responses {
         // those of other sites among them.
         response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer realm=\"mortise\"");
         return response;
+    }
+
+    /** Replaces a large response for which there is no memory now. */
+    static FullHttpResponse noRoom() {
+        return problem(
+                HttpResponseStatus.SERVICE_UNAVAILABLE,
+                Reason.BUSY,
+                UnsentResponses.NO_ROOM.message());
     }
 
     /** An answer of the kernel. */

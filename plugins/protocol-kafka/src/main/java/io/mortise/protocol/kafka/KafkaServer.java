@@ -149,7 +149,10 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                 .pipeline()
                 .addLast(
                         new IdleStateHandler(0, 0, maxIdleMillis, TimeUnit.MILLISECONDS),
-                        new FrameDecoder(maxRequestBytes, connection.frameMemory()),
+                        new FrameDecoder(
+                                maxRequestBytes,
+                                connection.frameMemory(),
+                                connection::admitsLargeFrame),
                         connection);
         warmUp.await(connection);
     }

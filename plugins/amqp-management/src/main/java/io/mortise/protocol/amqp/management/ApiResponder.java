@@ -34,29 +34,30 @@ final class ApiResponder implements Responder {
     }
 
     @Override
-    public Answer answer(Request request, InetSocketAddress remote, EventLoop loop) {
+    public Action admit(Request request, InetSocketAddress remote, EventLoop loop) {
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
         // Who was told an address with a slash at its end sends two.
         String path = uri.rawPath().replaceFirst("^/+", "/");
         if (request.method().equals("GET") && PAGES.contains(path)) {
-            return LandingPage.answer(
-                    inside.context().broker(), request.headers().get(HttpHeaderNames.HOST));
+            return _ ->
+                    LandingPage.answer(
+                            inside.context().broker(), request.headers().get(HttpHeaderNames.HOST));
         }
         if (!path.startsWith(ROOT)) {
             throw ApiException.notFound();
         }
         Caller caller =
                 logins.login(request.headers().get(HttpHeaderNames.AUTHORIZATION), remote, loop);
+        return body -> answer(request, uri, path, caller, body);
+    }
+
+    private Answer answer(
+            Request request, QueryStringDecoder uri, String path, Caller caller, byte[] body) {
         Map<String, String> query = new HashMap<>();
         uri.parameters().forEach((name, values) -> query.put(name, values.getFirst()));
         Routes.Found found = routes().find(request.method(), path.substring(ROOT.length()));
         var call =
-                new Call(
-                        caller,
-                        found.variables(),
-                        query,
-                        request.headers().get("X-Reason"),
-                        request.content());
+                new Call(caller, found.variables(), query, request.headers().get("X-Reason"), body);
         try {
             Object said = found.handler().answer(call);
             audit(caller, request.method(), path, true);

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** {@code /bindings}, and those of an exchange or queue. */
 final class BindingRoutes {
@@ -99,11 +100,11 @@ final class BindingRoutes {
     }
 
     private Object list(Call call, Predicate<Binding> asked) {
-        List<Map<String, @Nullable Object>> rows = new ArrayList<>();
+        List<Supplier<Map<String, @Nullable Object>>> rows = new ArrayList<>();
         for (TenantId tenant : call.hosts(hosts)) {
-            all(hosts.of(tenant)).filter(asked).forEach(it -> rows.add(row(it, tenant)));
+            all(hosts.of(tenant)).filter(asked).forEach(it -> rows.add(() -> row(it, tenant)));
         }
-        return Listing.of(call.query(), rows);
+        return Listing.of(call.query(), rows, Supplier::get);
     }
 
     /** The bindings of a virtual host: that of every queue to the default exchange comes first. */

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
+import io.mortise.connections.http.BodyMemory;
+import io.mortise.connections.http.UnsentResponses;
 import io.mortise.spi.Registration;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.Detector;
@@ -12,6 +14,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 
 /** A port that speaks HTTP. */
@@ -23,6 +26,8 @@ public final class HttpListener implements AutoCloseable {
     private final Responder responder;
     private final ChannelGroup connections =
             new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+    private final Turns turns = new Turns();
+    private final UnsentResponses unsent;
     private final Registration listener;
 
     /**
@@ -34,6 +39,7 @@ public final class HttpListener implements AutoCloseable {
     public HttpListener(ProtocolContext context, String name, int port, Responder responder) {
         this.context = context;
         this.responder = responder;
+        this.unsent = new UnsentResponses(context.broker().memory());
         ListenerSpec spec = new ListenerSpec(name, port, Detector.ANY, FIRST_FRAME_TIMEOUT_SECONDS);
         this.listener = context.listen(spec, this::accept);
     }
@@ -41,9 +47,19 @@ public final class HttpListener implements AutoCloseable {
     private void accept(Connection connection) {
         connections.add(connection.channel());
         ChannelPipeline pipeline = connection.channel().pipeline();
+        var gate = new LoginGate(responder, context.scheduler(), connection);
+        var bodies =
+                new BodyMemory(
+                        context.broker().memory(),
+                        MOST_BODY_BYTES,
+                        _ -> Runtime.getRuntime().maxMemory() / 12,
+                        RequestHandler::refusedBody);
+        pipeline.addLast(unsent.newHandler());
         pipeline.addLast(new HttpServerCodec());
+        pipeline.addLast(new FlowControlHandler()); // one read may bring several requests
+        pipeline.addLast(gate, bodies);
         pipeline.addLast(new HttpObjectAggregator(MOST_BODY_BYTES));
-        pipeline.addLast(new RequestHandler(responder, context.scheduler(), connection));
+        pipeline.addLast(new RequestHandler(context.scheduler(), gate, bodies, turns, unsent));
     }
 
     @Override

@@ -7,11 +7,13 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,7 +26,16 @@ import java.util.Map;
  * order of their members.
  */
 final class Json {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    /** A parsed token takes about 50 bytes, so a text takes at most a third of the heap. */
+    private static final long MAX_TOKENS = Runtime.getRuntime().maxMemory() / 160;
+
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder()
+                    .streamReadConstraints(
+                            StreamReadConstraints.builder()
+                                    .maxTokenCount(Long.MAX_VALUE)
+                                    .build()) // only a parser with a limit counts its tokens
+                    .build();
 
     private Json() {}
 
@@ -60,6 +71,14 @@ final class Json {
     }
 
     private static @Nullable Object value(JsonParser in) throws IOException {
+        if (in.currentTokenCount() > MAX_TOKENS) {
+            throw new ApiException(
+                    413,
+                    "bad_request",
+                    "with this heap, JSON has at most "
+                            + MAX_TOKENS
+                            + " tokens. Split it, or raise -Xmx in MORTISE_JAVA_OPTS");
+        }
         return switch (in.currentToken()) {
             case START_OBJECT -> {
                 Map<String, @Nullable Object> object = new LinkedHashMap<>();
@@ -89,12 +108,17 @@ final class Json {
     /** Writes a value in UTF-8. */
     static byte[] write(@Nullable Object value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        write(value, bytes);
+        return bytes.toByteArray();
+    }
+
+    /** Writes a value in UTF-8 to a stream in memory, and closes that. */
+    static void write(@Nullable Object value, OutputStream bytes) {
         try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
             write(value, out);
         } catch (IOException e) {
             throw new UncheckedIOException("into memory", e);
         }
-        return bytes.toByteArray();
     }
 
     private static void write(@Nullable Object value, JsonGenerator out) throws IOException {

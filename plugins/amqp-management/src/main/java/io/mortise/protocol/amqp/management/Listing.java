@@ -4,12 +4,14 @@ package io.mortise.protocol.amqp.management;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -22,12 +24,26 @@ final class Listing {
 
     /** Applies {@code name}, {@code sort}, {@code page} and {@code columns}. */
     static Object of(Map<String, String> query, List<Map<String, @Nullable Object>> all) {
+        return of(query, all, Function.identity());
+    }
+
+    /**
+     * As {@link #of(Map, List)} for a long list. Its rows are created as they are written, so they
+     * are never all in memory.
+     */
+    static <T> Object of(
+            Map<String, String> query,
+            List<T> all,
+            Function<T, Map<String, @Nullable Object>> row) {
         String page = query.get("page");
-        List<Map<String, @Nullable Object>> found =
-                page == null ? all : all.stream().filter(named(query)).toList();
-        List<Map<String, @Nullable Object>> sorted = sort(query, found);
+        List<T> found = all;
+        if (page != null && query.containsKey("name")) {
+            Predicate<Map<String, @Nullable Object>> named = named(query);
+            found = all.stream().filter(it -> named.test(row.apply(it))).toList();
+        }
+        List<T> sorted = sort(query, found, row);
         if (page == null) {
-            return columns(query, sorted);
+            return columns(query, sorted, row);
         }
         String pageSize = query.getOrDefault("page_size", "100");
         if (!page.matches("[1-9]\\d{0,8}") || !isSize(pageSize)) {
@@ -54,7 +70,8 @@ final class Listing {
                             + sorted.size());
         }
         int from = (number - 1) * size;
-        List<?> items = columns(query, sorted.subList(from, Math.min(sorted.size(), from + size)));
+        List<?> items =
+                columns(query, sorted.subList(from, Math.min(sorted.size(), from + size)), row);
         return Json.object(
                 "filtered_count", sorted.size(),
                 "item_count", items.size(),
@@ -71,9 +88,21 @@ final class Listing {
         return columns == null ? object : pick(object, columns.split(","));
     }
 
-    private static List<Object> columns(
-            Map<String, String> query, List<Map<String, @Nullable Object>> list) {
-        return list.stream().map(object -> columns(query, object)).toList();
+    private static <T> List<Object> columns(
+            Map<String, String> query,
+            List<T> list,
+            Function<T, Map<String, @Nullable Object>> row) {
+        return new AbstractList<>() {
+            @Override
+            public Object get(int index) {
+                return columns(query, row.apply(list.get(index)));
+            }
+
+            @Override
+            public int size() {
+                return list.size();
+            }
+        };
     }
 
     private static boolean isSize(String text) {
@@ -95,13 +124,17 @@ final class Listing {
         }
     }
 
-    private static List<Map<String, @Nullable Object>> sort(
-            Map<String, String> query, List<Map<String, @Nullable Object>> list) {
+    private static <T> List<T> sort(
+            Map<String, String> query,
+            List<T> list,
+            Function<T, Map<String, @Nullable Object>> row) {
         String by = query.get("sort");
-        List<Map<String, @Nullable Object>> sorted = new ArrayList<>(list);
+        List<T> sorted = new ArrayList<>(list);
         if (by != null && !by.isEmpty()) {
             String[] path = by.split("\\.");
-            sorted.sort(Comparator.comparing(object -> find(object, path), Listing::compare));
+            Map<T, @Nullable Object> keys = new IdentityHashMap<>();
+            list.forEach(it -> keys.put(it, find(row.apply(it), path)));
+            sorted.sort((one, other) -> compare(keys.get(one), keys.get(other)));
         }
         if ("true".equals(query.get("sort_reverse"))) {
             Collections.reverse(sorted);

@@ -99,7 +99,8 @@ public record ManagementContext(
                         new ConnectionLoop(
                                 caller.loop(),
                                 counters,
-                                actor.isBroker() ? usage.unlimited() : usage,
+                                (actor.isBroker() ? usage.unlimited() : usage)
+                                        .withoutReservations(),
                                 context.clock(),
                                 traffic),
                         settings,

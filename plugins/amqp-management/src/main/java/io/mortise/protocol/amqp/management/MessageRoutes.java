@@ -32,6 +32,13 @@ final class MessageRoutes {
     private static final String BASE64 = "base64";
     private static final String TEST_QUEUE = "aliveness-test";
 
+    /** A response takes no further message once it holds this much. */
+    private static final long MAX_GET_BYTES =
+            Math.min(Runtime.getRuntime().maxMemory() / 32, 64 << 20);
+
+    /** The heap that a message takes beside its properties and payload. */
+    private static final int ROW_BYTES = 512;
+
     private final ManagementContext inside;
     private final VirtualHosts hosts;
 
@@ -89,12 +96,17 @@ final class MessageRoutes {
         boolean acknowledged = mode.equals("ack_requeue_false");
         List<Object> messages = new ArrayList<>();
         try (InnerClient client = inside.connect(call.caller(), actor)) {
-            while (messages.size() < count) {
+            long bytes = 0;
+            while (messages.size() < count && bytes < MAX_GET_BYTES) {
                 InnerClient.Reply reply = client.call(new BasicGet(0, queue, acknowledged));
                 if (!(reply.method() instanceof BasicGetOk got)) {
                     break;
                 }
                 messages.add(message(got, reply, base64, truncate));
+                bytes +=
+                        Math.clamp(truncate, 0, reply.body().length)
+                                + (long) reply.properties().asBuffer().readableBytes()
+                                + ROW_BYTES;
             }
             if (!acknowledged && !messages.isEmpty()) {
                 client.tell(new BasicNack(0, true, requeue));
@@ -110,7 +122,8 @@ final class MessageRoutes {
     private static Object message(
             BasicGetOk got, InnerClient.Reply reply, boolean base64, long truncate) {
         byte[] body = reply.body();
-        byte[] shown = Arrays.copyOf(body, (int) Math.min(body.length, Math.max(0, truncate)));
+        byte[] shown =
+                truncate >= body.length ? body : Arrays.copyOf(body, (int) Math.max(0, truncate));
         String text = base64 ? null : text(shown);
         return Json.object(
                 "payload_bytes", body.length,

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** {@code /queues}. */
 public final class QueueRoutes {
@@ -48,14 +49,16 @@ public final class QueueRoutes {
     }
 
     private Object list(Call call) {
-        List<CompletableFuture<@Nullable Map<String, @Nullable Object>>> all = new ArrayList<>();
+        List<CompletableFuture<@Nullable Supplier<Map<String, @Nullable Object>>>> all =
+                new ArrayList<>();
         for (TenantId tenant : call.hosts(hosts)) {
             all(hosts.of(tenant)).forEach(queue -> all.add(rows.of(queue, tenant)));
         }
         // All are asked before the first is waited for.
         return Listing.of(
                 call.query(),
-                all.stream().map(CompletableFuture::join).filter(Objects::nonNull).toList());
+                all.stream().map(CompletableFuture::join).filter(Objects::nonNull).toList(),
+                Supplier::get);
     }
 
     /** In order of their names, without those that replies go to. */
@@ -69,10 +72,11 @@ public final class QueueRoutes {
     private Object show(Call call) {
         TenantId tenant = call.seenHost(hosts);
         DeclaredQueue queue = find(tenant, call.variable("name"));
-        Map<String, @Nullable Object> row = rows.of(queue, tenant).join();
-        if (row == null) {
+        Supplier<Map<String, @Nullable Object>> found = rows.of(queue, tenant).join();
+        if (found == null) {
             throw ApiException.notFound();
         }
+        Map<String, @Nullable Object> row = found.get();
         consumers.addTo(row);
         return Listing.columns(call.query(), row);
     }

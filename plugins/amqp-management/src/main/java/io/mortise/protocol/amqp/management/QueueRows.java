@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Queues as the API shows them. */
 final class QueueRows {
@@ -34,11 +35,11 @@ final class QueueRows {
         this.flows = new Rates(inside.context().clock());
     }
 
-    /** Null if it was deleted meanwhile. */
-    CompletableFuture<@Nullable Map<String, @Nullable Object>> of(
+    /** Completes with what creates the row, or with null if the queue was deleted meanwhile. */
+    CompletableFuture<@Nullable Supplier<Map<String, @Nullable Object>>> of(
             DeclaredQueue queue, TenantId tenant) {
         return Totals.counts(queue, inside.hosts().of(tenant))
-                .thenApply(counts -> counts == null ? null : row(queue, tenant, counts));
+                .thenApply(counts -> counts == null ? null : () -> row(queue, tenant, counts));
     }
 
     private Map<String, @Nullable Object> row(

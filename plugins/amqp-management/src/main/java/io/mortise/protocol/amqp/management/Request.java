@@ -4,6 +4,5 @@ package io.mortise.protocol.amqp.management;
 
 import io.netty.handler.codec.http.HttpHeaders;
 
-/** What is kept of an HTTP request while it is worked on. */
-@SuppressWarnings("ArrayRecordComponent") // never compared
-public record Request(String method, String uri, HttpHeaders headers, byte[] content) {}
+/** The head of an HTTP request. */
+public record Request(String method, String uri, HttpHeaders headers) {}

@@ -4,11 +4,17 @@ package io.mortise.protocol.amqp.management;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.connections.http.BodyMemory;
+import io.mortise.connections.http.UnsentResponses;
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Scheduler;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -20,7 +26,6 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
@@ -29,73 +34,125 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Answers the requests of one connection, one after the other: reading stops while one is worked
- * on, aside from the event loop.
+ * on, aside from the event loop, and until its response is sent.
  */
 final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
 
-    private final Responder responder;
-    private final Scheduler scheduler;
-    private final Connection connection;
+    /** Messages are taken from a queue only if a response of this size has room. */
+    private static final int EXPECTED_MESSAGES_BYTES = 1 << 20;
 
-    RequestHandler(Responder responder, Scheduler scheduler, Connection connection) {
-        this.responder = responder;
+    private final Scheduler scheduler;
+    private final LoginGate gate;
+    private final BodyMemory bodies;
+    private final Turns turns;
+    private final UnsentResponses unsent;
+
+    RequestHandler(
+            Scheduler scheduler,
+            LoginGate gate,
+            BodyMemory bodies,
+            Turns turns,
+            UnsentResponses unsent) {
         this.scheduler = scheduler;
-        this.connection = connection;
+        this.gate = gate;
+        this.bodies = bodies;
+        this.turns = turns;
+        this.unsent = unsent;
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         boolean keepAlive = HttpUtil.isKeepAlive(request);
-        boolean head = request.method().equals(HttpMethod.HEAD);
         if (!request.decoderResult().isSuccess()) {
-            Answer answer = ApiException.badRequest("not an HTTP/1.1 request").answer();
-            send(context, answer, false, false);
+            send(
+                    context,
+                    response(ApiException.badRequest("not an HTTP/1.1 request").answer()),
+                    false);
             return;
         }
-        Request kept =
-                new Request(
-                        head ? "GET" : request.method().name(),
-                        request.uri(),
-                        request.headers().copy(),
-                        ByteBufUtil.getBytes(request.content()));
+        LoginGate.Verdict verdict = gate.verdict();
+        byte[] body = ByteBufUtil.getBytes(request.content());
         context.channel().config().setAutoRead(false);
-        scheduler.execute(
-                () -> {
-                    Answer answer = answer(context, kept);
-                    onLoop(
-                            context,
-                            () -> {
-                                send(context, answer, keepAlive, head);
-                                context.channel().config().setAutoRead(true);
-                            });
-                });
+        if (verdict.admitted()) {
+            Registration reserved = bodies.take();
+            scheduler.execute(
+                    () -> {
+                        try (reserved) {
+                            run(context, verdict, body, keepAlive);
+                        }
+                    });
+        } else {
+            send(context, response(verdict.action().answer(body)), keepAlive);
+        }
     }
 
-    private static void onLoop(ChannelHandlerContext context, Runnable task) {
+    /** The turn lasts until the response counts as unsent, so that the next request sees it. */
+    private void run(
+            ChannelHandlerContext context,
+            LoginGate.Verdict verdict,
+            byte[] body,
+            boolean keepAlive) {
+        Request request = verdict.request();
+        try (Registration _ = turns.await(request, body.length)) {
+            boolean onlyReads = request.method().equals("GET") || Turns.getsMessages(request);
+            if (onlyReads && !context.channel().isActive()) {
+                return; // the client gave up while it waited
+            }
+            FullHttpResponse response = answer(request, verdict.action(), body);
+            var written = new CompletableFuture<Void>();
+            if (onLoop(
+                    context,
+                    () -> {
+                        try {
+                            send(context, response, keepAlive);
+                        } finally {
+                            written.complete(null);
+                        }
+                    })) {
+                written.join();
+            } else {
+                response.release();
+            }
+        }
+    }
+
+    /** Runs a task on the connection's loop, or returns false if the plugin has stopped. */
+    static boolean onLoop(ChannelHandlerContext context, Runnable task) {
         try {
             context.executor().execute(task);
+            return true;
         } catch (RejectedExecutionException _) {
-            LOG.debug("the plugin has stopped meanwhile");
+            return false;
         }
     }
 
-    private Answer answer(ChannelHandlerContext context, Request request) {
-        Answer answer;
+    private FullHttpResponse answer(Request request, Responder.Action action, byte[] body) {
         try {
-            answer = responder.answer(request, connection.remote(), context.channel().eventLoop());
+            if (Turns.getsMessages(request) && !unsent.hasRoom(EXPECTED_MESSAGES_BYTES)) {
+                throw UnsentResponses.NO_ROOM.asException();
+            }
+            FullHttpResponse response = response(action.answer(body));
+            if (request.method().equals("GET")
+                    && !unsent.hasRoom(response.content().readableBytes())) {
+                response.release();
+                throw UnsentResponses.NO_ROOM.asException();
+            }
+            return response;
         } catch (RuntimeException e) {
-            answer = refused(request.method() + " " + request.uri(), e);
+            return response(refused(request.method() + " " + request.uri(), e));
         }
-        if (answer.status() != 401) {
-            onLoop(context, connection::established);
-        }
-        return answer;
+    }
+
+    /** Returns the response to a body that is too large or arrives too slowly. */
+    static FullHttpResponse refusedBody(HttpResponseStatus status, Refusal refusal) {
+        return response(new ApiException(status.code(), "bad_request", refusal.message()).answer());
     }
 
     /**
@@ -141,32 +198,47 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private static void send(
-            ChannelHandlerContext context, Answer answer, boolean keepAlive, boolean head) {
-        FullHttpResponse response = response(answer, head);
+            ChannelHandlerContext context, FullHttpResponse response, boolean keepAlive) {
         if (keepAlive) {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
-            context.writeAndFlush(response);
+            // In a task of its own: pipelined requests would otherwise nest their calls.
+            Runnable resume = () -> context.channel().config().setAutoRead(true);
+            context.writeAndFlush(response).addListener(_ -> onLoop(context, resume));
         } else {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
         }
     }
 
-    private static FullHttpResponse response(Answer answer, boolean head) {
+    /** Encodes outside the heap, into a buffer that grows without being copied. */
+    private static ByteBuf json(@Nullable Object value) {
+        ByteBuf buffer = ByteBufAllocator.DEFAULT.compositeDirectBuffer(Integer.MAX_VALUE);
+        try {
+            Json.write(value, new ByteBufOutputStream(buffer));
+            return buffer.retain();
+        } finally {
+            buffer.release();
+        }
+    }
+
+    /** The codec leaves out the body if the request was a HEAD. */
+    private static FullHttpResponse response(Answer answer) {
         @Nullable Object said = answer.body();
         boolean empty = said == null && answer.status() != 200;
         boolean text = said instanceof Answer.Text;
-        byte[] body =
-                empty ? new byte[0] : text ? said.toString().getBytes(UTF_8) : Json.write(said);
+        ByteBuf body =
+                empty
+                        ? Unpooled.EMPTY_BUFFER
+                        : text
+                                ? Unpooled.wrappedBuffer(String.valueOf(said).getBytes(UTF_8))
+                                : json(said);
         FullHttpResponse response =
                 new DefaultFullHttpResponse(
-                        HttpVersion.HTTP_1_1,
-                        HttpResponseStatus.valueOf(answer.status()),
-                        Unpooled.wrappedBuffer(head ? new byte[0] : body));
+                        HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()), body);
         HttpHeaders headers = response.headers();
         headers.set(HttpHeaderNames.CACHE_CONTROL, "no-cache");
         if (answer.status() != 204) {
-            headers.setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
+            headers.setInt(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
         }
         if (!empty) {
             headers.set(

@@ -9,9 +9,16 @@ import java.net.InetSocketAddress;
 /** Answers requests, aside from event loops: it may block. */
 public interface Responder {
     /**
-     * Answers one; what it throws is told to the client.
+     * Authenticates a request before its body is read; what it throws is told to the client.
      *
      * @param loop of the client's connection
      */
-    Answer answer(Request request, InetSocketAddress remote, EventLoop loop);
+    Action admit(Request request, InetSocketAddress remote, EventLoop loop);
+
+    /** The work of an admitted request. */
+    @FunctionalInterface
+    interface Action {
+        /** Answers the request; what it throws is told to the client. */
+        Answer answer(byte[] body);
+    }
 }

@@ -35,10 +35,14 @@ final class MetricsResponder implements Responder {
     }
 
     @Override
-    public Answer answer(Request request, InetSocketAddress remote, EventLoop loop) {
+    public Action admit(Request request, InetSocketAddress remote, EventLoop loop) {
         if (remote.getAddress() == null || !remote.getAddress().isLoopbackAddress()) {
             logins.checkMonitors(request, remote, loop);
         }
+        return _ -> answer(request);
+    }
+
+    private Answer answer(Request request) {
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
         if (!request.method().equals("GET")) {
             return text(405, "only GET is allowed here");

@@ -43,10 +43,12 @@ class MetricsResponderTest {
     }
 
     private Answer ask(String method, String uri) {
-        return responder.answer(
-                new Request(method, uri, new DefaultHttpHeaders(), new byte[0]),
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 50_000),
-                new EmbeddedChannel().eventLoop());
+        return responder
+                .admit(
+                        new Request(method, uri, new DefaultHttpHeaders()),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 50_000),
+                        new EmbeddedChannel().eventLoop())
+                .answer(new byte[0]);
     }
 
     private List<String> samples(String uri) {

@@ -26,7 +26,7 @@ public final class Usage {
     private final MemoryBudget memory;
     private final Overdraft overdraft;
     private final boolean limited;
-    private final ConcurrentMap<Key, Integer> counts = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Key, Integer> counts;
 
     private record Key(Kind kind, String name) {}
 
@@ -40,7 +40,7 @@ public final class Usage {
      * @param limits of single virtual hosts and users, which go before the settings
      */
     public Usage(AmqpSettings settings, Limits limits, MemoryBudget memory) {
-        this(settings, limits, memory, new Overdraft(), true);
+        this(settings, limits, memory, new Overdraft(), true, new ConcurrentHashMap<>());
     }
 
     private Usage(
@@ -48,7 +48,9 @@ public final class Usage {
             Limits limits,
             MemoryBudget memory,
             Overdraft overdraft,
-            boolean limited) {
+            boolean limited,
+            ConcurrentMap<Key, Integer> counts) {
+        this.counts = counts;
         this.memory = memory;
         this.overdraft = overdraft;
         this.settings = settings;
@@ -58,7 +60,15 @@ public final class Usage {
 
     /** For what the broker does itself: nothing is counted, and nothing refused. */
     public Usage unlimited() {
-        return new Usage(settings, limits, memory, overdraft, false);
+        return new Usage(settings, limits, memory, overdraft, false, new ConcurrentHashMap<>());
+    }
+
+    /**
+     * For a client inside the broker whose messages already have their memory. Reserving it again
+     * could wait for that very reservation.
+     */
+    public Usage withoutReservations() {
+        return new Usage(settings, limits, MemoryBudget.UNLIMITED, overdraft, limited, counts);
     }
 
     MemoryBudget memory() {

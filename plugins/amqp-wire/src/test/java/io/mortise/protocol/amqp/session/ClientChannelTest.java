@@ -3,6 +3,7 @@
 package io.mortise.protocol.amqp.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.ReplyCode;
@@ -119,5 +120,47 @@ class ClientChannelTest {
         assertThat(channel.isOpen()).isFalse();
         channel.closed();
         assertThat(client.connection().channels()).isEmpty();
+    }
+
+    @Test
+    void consumersAreRefusedAtTheirLimitUntilOneIsCancelled() {
+        ChannelConsumer first = consume("first", true);
+        for (int i = 1; i < 10_000; i++) {
+            channel.admitConsumer();
+            consume("tag" + i, true);
+        }
+        assertThatThrownBy(channel::admitConsumer)
+                .hasMessageContaining("maximum (10000) of consumers");
+        channel.cancelled(first);
+        channel.settled();
+        channel.admitConsumer();
+    }
+
+    @Test
+    void unacknowledgedDeliveriesAreBoundedWithoutAPrefetchCount() {
+        ChannelConsumer consumer = consume("a", true);
+        int delivered = 0;
+        while (channel.hasRoom() && delivered <= 1_000_000) {
+            channel.deliver(consumer, ++delivered);
+        }
+        assertThat(delivered).isEqualTo(1_000_000);
+        assertThatThrownBy(channel::admitGet).hasMessageContaining("1000000 unacknowledged");
+        channel.acknowledgeUpTo(1);
+        assertThat(channel.hasRoom()).isTrue();
+        channel.admitGet();
+    }
+
+    @Test
+    void gettingFromManyQueuesClosesTheOldestTakerOnceItIsSettled() {
+        ChannelConsumer oldest = TestConsumer.of(channel, "oldest", true);
+        channel.addTaker(oldest);
+        channel.deliver(oldest, 7);
+        for (int i = 0; i < 1_000; i++) {
+            channel.addTaker(TestConsumer.of(channel, "t" + i, true));
+        }
+        assertThat(TestConsumer.told(oldest)).isEmpty();
+        channel.acknowledgeUpTo(1);
+        channel.settled();
+        assertThat(TestConsumer.told(oldest)).containsExactly("acknowledge up to 7", "close");
     }
 }

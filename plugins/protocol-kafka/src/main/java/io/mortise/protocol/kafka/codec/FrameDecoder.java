@@ -12,6 +12,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * Cuts the stream into frames of a 4-byte length and that many bytes. The length is checked before
  * anything else; room for a frame grows with the bytes that arrived, until its memory is reserved.
@@ -27,14 +29,19 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     private final int maxFrameBytes;
     private final FrameReservation memory;
+    private final BooleanSupplier admitsLargeFrame;
     private @Nullable ByteBuf partial;
     private boolean failed;
 
     /**
      * @param maxFrameBytes a longer frame ends the connection
      * @param memory is told of large frames; the connection stops reading while it waits
+     * @param admitsLargeFrame asked while a large frame arrives; if it returns false, the
+     *     connection has stopped reading or is closed
      */
-    public FrameDecoder(int maxFrameBytes, FrameReservation memory) {
+    public FrameDecoder(
+            int maxFrameBytes, FrameReservation memory, BooleanSupplier admitsLargeFrame) {
+        this.admitsLargeFrame = admitsLargeFrame;
         this.memory = memory;
         this.maxFrameBytes = maxFrameBytes;
     }
@@ -78,7 +85,10 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
             memory.arrived();
             Registration reserved = memory.take();
             ctx.fireChannelRead(reserved == null ? started : new ReservedFrame(started, reserved));
-        } else if (memory.arriving(total, started.readableBytes()) && started.capacity() < total) {
+        } else if (FrameReservation.isNeeded(total, started.readableBytes())
+                && admitsLargeFrame.getAsBoolean()
+                && memory.arriving(total, started.readableBytes())
+                && started.capacity() < total) {
             started.capacity(total);
         }
     }

@@ -19,8 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Keeps groups from growing while the heap is full, without stopping their consumers. A group that
- * has committed offsets still takes members, and commits for the topics that it has offsets of. Any
- * thread.
+ * exists still takes members, and commits for the topics that it has offsets of. Any thread.
  */
 final class GroupAdmission {
     private final GroupCoordinatorService service;
@@ -44,11 +43,11 @@ final class GroupAdmission {
         if (!joins || !memory.isFull()) {
             return call.get();
         }
-        return committedTopics(client, groupId)
-                .thenCompose(topics -> topics.isEmpty() ? newGroup(groupId, call) : call.get());
+        return exists(client, groupId)
+                .thenCompose(known -> known ? call.get() : newGroup(groupId, call));
     }
 
-    /** As {@link #member}, for a share group, which has no committed offsets. */
+    /** As {@link #member}, for a share group. */
     <T> CompletableFuture<T> shareMember(
             GroupClient client,
             String groupId,
@@ -60,9 +59,9 @@ final class GroupAdmission {
         return service.shareGroupDescribe(client, List.of(groupId))
                 .thenCompose(
                         groups ->
-                                groups.getFirst().errorCode() == Errors.GROUP_ID_NOT_FOUND.code()
-                                        ? newGroup(groupId, call)
-                                        : call.get());
+                                isFound(groups.getFirst().errorCode())
+                                        ? call.get()
+                                        : newGroup(groupId, call));
     }
 
     /** Runs a commit of offsets, or fails with INVALID_COMMIT_OFFSET_SIZE. */
@@ -95,6 +94,25 @@ final class GroupAdmission {
         return refusal == null
                 ? call.get()
                 : CompletableFuture.failedFuture(error.exception(refusal.message()));
+    }
+
+    /** Each kind of group is described by its own call, and is unknown to the others. */
+    private CompletableFuture<Boolean> exists(GroupClient client, String groupId) {
+        List<String> id = List.of(groupId);
+        return service.describeGroups(client, id)
+                .thenApply(List::getFirst)
+                .thenApply(it -> isFound(it.errorCode()) && !it.groupState().equals("Dead"))
+                .thenCombine(
+                        service.consumerGroupDescribe(client, id),
+                        (found, groups) -> found || isFound(groups.getFirst().errorCode()))
+                .thenCombine(
+                        service.streamsGroupDescribe(client, id),
+                        (found, groups) -> found || isFound(groups.getFirst().errorCode()));
+    }
+
+    /** Any other error is left for the request itself to report. */
+    private static boolean isFound(short errorCode) {
+        return errorCode != Errors.GROUP_ID_NOT_FOUND.code();
     }
 
     private CompletableFuture<Set<String>> committedTopics(GroupClient client, String groupId) {

@@ -150,11 +150,15 @@ public final class Identity {
         return (principal != null && !expired) || api.precedesLogin();
     }
 
-    /** A request before any authentication. */
-    void onFirstCall(KafkaConnection connection, short apiKey) {
+    /**
+     * Authenticates a client that sends a request without SASL: by its certificate, or as
+     * anonymous.
+     *
+     * @param request describes the request for the log
+     */
+    void logInWithoutSasl(KafkaConnection connection, String request) {
         if (exchange != null) {
-            throw new MalformedRequestException(
-                    "API key " + apiKey + " in the middle of authentication");
+            throw new MalformedRequestException(request + " in the middle of authentication");
         }
         connection.stall();
         X509Certificate certificate = connection.connection().certificate();

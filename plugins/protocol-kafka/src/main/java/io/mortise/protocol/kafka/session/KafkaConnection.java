@@ -152,6 +152,17 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         return request.equals(waiting.peek()) && connection.channel().isWritable();
     }
 
+    /**
+     * Returns true if the client has logged in. No request of a login is large, so any other client
+     * is authenticated without SASL before more of its frame is read. Event loop.
+     */
+    public boolean admitsLargeFrame() {
+        if (identity.principalIfKnown() == null && stalls == 0) {
+            identity.logInWithoutSasl(this, "a large request");
+        }
+        return identity.principalIfKnown() != null;
+    }
+
     @Override
     public void memoryGranted() {
         connection.extendFirstFrameTimeout();
@@ -160,9 +171,15 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void frameStalled(Refusal refusal) {
-        if (stalls == 0 && waitingBytes < MAX_WAITING_BYTES) {
+        if (takesRequests()) {
             fail(refusal.message());
         }
+    }
+
+    private boolean takesRequests() {
+        return stalls == 0
+                && waiting.size() < MAX_WAITING_REQUESTS
+                && waitingBytes < MAX_WAITING_BYTES;
     }
 
     /** Whether nothing is under way. Event loop. */
@@ -264,7 +281,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
             }
             if (!identity.mayCall(entry.api())) {
                 backlog.addFirst(frame.retain());
-                identity.onFirstCall(this, RequestHeader.peekApiKey(frame));
+                identity.logInWithoutSasl(this, "API key " + RequestHeader.peekApiKey(frame));
                 return;
             }
             request = read(entry, frame.retain());
@@ -391,12 +408,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
 
     private void readOrPause() {
         Channel channel = connection.channel();
-        boolean read =
-                stalls == 0
-                        && !frameMemory.isWaiting()
-                        && waiting.size() < MAX_WAITING_REQUESTS
-                        && waitingBytes < MAX_WAITING_BYTES
-                        && channel.isWritable();
+        boolean read = takesRequests() && !frameMemory.isWaiting() && channel.isWritable();
         if (channel.config().isAutoRead() != read) {
             channel.config().setAutoRead(read);
         }

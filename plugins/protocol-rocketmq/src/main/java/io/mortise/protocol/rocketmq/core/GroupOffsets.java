@@ -121,10 +121,15 @@ public final class GroupOffsets {
         change(new Key(group, new QueueId(topic.id(), partition)), offset);
     }
 
-    /** While the heap is full, refuses as QUOTA_EXCEEDED a group's first offset in a topic. */
+    /** Returns false for a group's first offset in a topic while the heap is full. */
+    public boolean hasRoom(GroupId group, Topic topic) {
+        return !memory.isFull()
+                || all(group).keySet().stream().anyMatch(it -> it.topic().equals(topic.id()));
+    }
+
+    /** Refuses as QUOTA_EXCEEDED an offset for which there is no {@linkplain #hasRoom room}. */
     public void admit(GroupId group, Topic topic) {
-        if (memory.isFull()
-                && all(group).keySet().stream().noneMatch(it -> it.topic().equals(topic.id()))) {
+        if (!hasRoom(group, topic)) {
             Refusal refusal = memory.admit("new offsets of group '" + group.name() + "'");
             if (refusal != null) {
                 throw refusal.asException();

@@ -271,6 +271,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                                     remote().getAddress().getHostAddress()),
                             clientId);
             sessions.put(key, session);
+            Objects.requireNonNull(grpc).loggedIn();
             connection.established();
             connection.identified(clientId, principal);
         }

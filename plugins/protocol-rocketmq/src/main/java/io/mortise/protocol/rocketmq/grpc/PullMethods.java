@@ -39,6 +39,7 @@ record PullMethods(Services services, Lookups lookups) {
         GroupId group = lookups.group(request, update.group());
         Topic topic = lookups.readable(request, update.queue().topic());
         require(update.offset() >= 0, Code.ILLEGAL_OFFSET, "an offset is not negative");
+        services.offsets().admit(group, topic);
         services.offsets().commit(group, topic, update.queue().id(), update.offset());
         request.answer(services.offsets().durable().thenApply(_ -> Responses.status(Status.OK)));
     }

@@ -54,7 +54,9 @@ final class Pulls {
                 (flags & HAS_SUBSCRIPTION) == 0
                         ? subscribed(fields, group, member)
                         : brought(request, partition);
-        if ((flags & COMMITS) != 0) {
+        // A full heap must not fail the pull. The client also commits by requests of their own.
+        if ((flags & COMMITS) != 0
+                && remoting.services().offsets().hasRoom(group, partition.topic())) {
             remoting.resets()
                     .commit(
                             group,

@@ -55,6 +55,11 @@ final class Login {
         this.connection = connection;
     }
 
+    /** Returns true once a request of this connection was authenticated. */
+    boolean hasSucceeded() {
+        return caller != null;
+    }
+
     /** Null if {@link #verify} has to find out. */
     @Nullable Caller known(Command request) {
         if (caller == null || !Objects.equals(accessKey, request.fields().optional(ACCESS_KEY))) {

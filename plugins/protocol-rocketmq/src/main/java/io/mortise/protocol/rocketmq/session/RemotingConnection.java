@@ -219,6 +219,12 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
         return verifying || sender.blocked();
     }
 
+    /** The signature covers the body, so a first request of any size must be read to its end. */
+    @Override
+    public boolean isLoggedIn() {
+        return login.hasSucceeded();
+    }
+
     @Override
     public void memoryGranted() {
         connection.extendFirstFrameTimeout();

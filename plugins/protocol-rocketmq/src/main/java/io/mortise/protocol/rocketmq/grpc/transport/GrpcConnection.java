@@ -61,6 +61,7 @@ public final class GrpcConnection {
     private final ChannelHandlerContext ctx;
     private final Runnable flush = this::flush;
     private boolean flushDue;
+    private boolean loggedIn;
 
     /** The calls that hold or await memory for a large request. */
     private int reservingCalls;
@@ -117,6 +118,11 @@ public final class GrpcConnection {
         }
 
         @Override
+        public boolean isLoggedIn() {
+            return loggedIn;
+        }
+
+        @Override
         public void memoryGranted() {
             channel.config().setAutoRead(true);
         }
@@ -154,6 +160,11 @@ public final class GrpcConnection {
                             }
                         });
         this.ctx = channel.pipeline().addLast(http2).context(http2);
+    }
+
+    /** Reports that a call of this connection was authenticated. */
+    public void loggedIn() {
+        loggedIn = true;
     }
 
     /** Whether the client is so far behind with reading that it should be sent no more messages. */
@@ -314,8 +325,8 @@ public final class GrpcConnection {
                     if (context.channel().config().isAutoRead()) {
                         super.channelReadComplete(context);
                     } else {
-                        flush(context); // the superclass would read on while a call waits for
-                        // memory
+                        // The superclass would read on while a call waits for memory.
+                        flush(context);
                     }
                 }
             };

@@ -1,13 +1,16 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.admin.http;
+package io.mortise.connections.http;
 
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -21,21 +24,22 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.BiFunction;
+import java.util.function.ToLongFunction;
 
 /**
  * Reserves memory for a large request body, from its first large part until the response. Reading
- * stops while the reservation waits. A body that the heap could never hold is refused.
+ * stops while the reservation waits. A body that the heap could never hold is refused. It stands
+ * after the login and before the aggregator in a pipeline.
  */
-final class BodyMemory extends ChannelDuplexHandler {
+public final class BodyMemory extends ChannelDuplexHandler {
     /** A body is in memory as bytes, as parsed JSON and as decoded messages. */
     private static final int COPIES = 3;
 
-    /** Enough for a message of 16 MB in base64. */
-    private static final long MIN_JSON_LIMIT_BYTES = 24 << 20;
-
     private final MemoryBudget budget;
     private final int maxBodyBytes;
-    private final long maxHeapBytes;
+    private final ToLongFunction<HttpRequest> heapLimit;
+    private final BiFunction<HttpResponseStatus, Refusal, FullHttpResponse> refusals;
     private final Deque<Object> held = new ArrayDeque<>();
     private MemoryBudget.@Nullable Reservation reservation;
     private long limitBytes;
@@ -43,10 +47,30 @@ final class BodyMemory extends ChannelDuplexHandler {
     private long receivedBytes;
     private boolean refused;
 
-    BodyMemory(MemoryBudget budget, int maxBodyBytes, long maxHeapBytes) {
+    /**
+     * @param maxBodyBytes the aggregator's limit, beyond which it refuses a body itself
+     * @param heapLimit gives the largest body of a request that the heap allows
+     * @param refusals creates the response to a refused request
+     */
+    public BodyMemory(
+            MemoryBudget budget,
+            int maxBodyBytes,
+            ToLongFunction<HttpRequest> heapLimit,
+            BiFunction<HttpResponseStatus, Refusal, FullHttpResponse> refusals) {
         this.budget = budget;
         this.maxBodyBytes = maxBodyBytes;
-        this.maxHeapBytes = maxHeapBytes;
+        this.heapLimit = heapLimit;
+        this.refusals = refusals;
+    }
+
+    /**
+     * Hands over the reservation of the request that has just arrived. The caller closes it when
+     * the request is done, which may be after the client has left.
+     */
+    public Registration take() {
+        Registration taken = reservation;
+        reservation = null;
+        return taken == null ? () -> {} : taken;
     }
 
     @Override
@@ -67,17 +91,19 @@ final class BodyMemory extends ChannelDuplexHandler {
     }
 
     private void begin(ChannelHandlerContext context, HttpRequest request) {
-        boolean upload = request.uri().startsWith("/api/v1/plugins");
-        limitBytes = upload ? maxHeapBytes / 3 : Math.max(MIN_JSON_LIMIT_BYTES, maxHeapBytes / 12);
+        limitBytes = heapLimit.applyAsLong(request);
         declaredBytes =
                 request.decoderResult().isSuccess() ? HttpUtil.getContentLength(request, -1L) : 0;
         receivedBytes = 0;
         if (declaredBytes > limitBytes && declaredBytes <= maxBodyBytes) {
-            refuseSize(context); // WholeRequests refuses a body beyond maxBodyBytes
+            refuseSize(context);
         }
     }
 
     private void receive(ChannelHandlerContext context, HttpContent content) {
+        if (Math.max(declaredBytes, receivedBytes) > maxBodyBytes) {
+            return; // the aggregator has refused it, and discards the rest
+        }
         int bytes = content.content().readableBytes();
         receivedBytes += bytes;
         if (receivedBytes > limitBytes) {
@@ -103,15 +129,15 @@ final class BodyMemory extends ChannelDuplexHandler {
                         Reason.TOO_LARGE,
                         "with this heap, the body of this request has at most "
                                 + limitBytes
-                                + " bytes. Split the request, or raise -Xmx in MORTISE_JAVA_OPTS;"
-                                + " the command line streams bundles of any size"));
+                                + " bytes. Split the request, or raise -Xmx in MORTISE_JAVA_OPTS"));
     }
 
     private void refuse(ChannelHandlerContext context, HttpResponseStatus status, Refusal refusal) {
         refused = true;
         release();
-        Responses.send(
-                context, false, Responses.problem(status, refusal.reason(), refusal.message()));
+        FullHttpResponse response = refusals.apply(status, refusal);
+        HttpUtil.setKeepAlive(response, false);
+        context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 
     private boolean isWaiting() {

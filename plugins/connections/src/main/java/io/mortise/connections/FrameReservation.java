@@ -11,16 +11,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.Executor;
 
 /**
- * Reserves memory for the large frame that a connection is receiving. The connection stops reading
- * while it {@linkplain #isWaiting waits}, but keeps the bytes that were already on their way. Used
- * on the connection's event loop.
+ * Reserves memory for the frame that a connection is receiving. The connection stops reading while
+ * it {@linkplain #isWaiting waits}, but keeps the bytes that were already on their way. Used on the
+ * connection's event loop.
  */
 public final class FrameReservation implements MemoryBudget.Holder {
-    /**
-     * The largest read. Memory is reserved only beyond it, so that a declared length alone, or the
-     * tail of the read before a pause, reserves nothing.
-     */
-    public static final int UNRESERVED_BYTES = 64 * 1024;
+    /** Memory is reserved only beyond this, so that a declared length alone reserves nothing. */
+    private static final int UNRESERVED_BYTES = 2 * 1024;
 
     private final MemoryBudget budget;
     private final Executor loop;
@@ -54,7 +51,7 @@ public final class FrameReservation implements MemoryBudget.Holder {
 
     /** Returns true if an incomplete frame needs a reservation before more of it is read. */
     public static boolean isNeeded(int frameBytes, int arrivedBytes) {
-        return frameBytes > MemoryBudget.SMALL_BYTES && arrivedBytes > UNRESERVED_BYTES;
+        return frameBytes > MemoryBudget.TINY_BYTES && arrivedBytes > UNRESERVED_BYTES;
     }
 
     /**
@@ -68,14 +65,20 @@ public final class FrameReservation implements MemoryBudget.Holder {
         }
         releaseCompleted();
         if (reservation == null) {
-            reservation =
-                    reader.isLoggedIn()
-                            ? budget.reserve(frameBytes, loop, this)
-                            : budget.reserveBeforeLogin(frameBytes, loop, this);
+            reservation = reserve(frameBytes);
         }
         reservation.received(arrivedBytes - reportedBytes);
         reportedBytes = arrivedBytes;
         return reservation.isGranted();
+    }
+
+    private MemoryBudget.Reservation reserve(int frameBytes) {
+        if (!reader.isLoggedIn()) {
+            return budget.reserveBeforeLogin(frameBytes, loop, this);
+        }
+        return frameBytes > MemoryBudget.SMALL_BYTES
+                ? budget.reserve(frameBytes, loop, this)
+                : budget.reserveSmall(frameBytes, loop, this);
     }
 
     /** Reports that the frame is whole. Its memory stays reserved until it is released. */

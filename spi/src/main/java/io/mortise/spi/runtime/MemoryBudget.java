@@ -21,8 +21,11 @@ public interface MemoryBudget {
     @SuppressWarnings("ClassInitializationDeadlock") // nothing else initializes that class
     MemoryBudget UNLIMITED = new UnlimitedMemory();
 
-    /** Frames and bodies up to this size need no reservation, so they never wait. */
+    /** Frames and bodies up to this size never wait behind larger ones. */
     int SMALL_BYTES = 128 * 1024;
+
+    /** Frames up to this size need no reservation, so they never wait. */
+    int TINY_BYTES = 8 * 1024;
 
     /**
      * Decides whether new long-lived state may be created. Call it only for requests that add
@@ -55,6 +58,14 @@ public interface MemoryBudget {
      *     on that loop
      */
     Reservation reserve(long bytes, Executor loop, Holder holder);
+
+    /**
+     * As {@link #reserve}, for a frame between {@link #TINY_BYTES} and {@link #SMALL_BYTES}. Such
+     * frames have a pool of their own, and wait only if very many connections send them at once.
+     */
+    default Reservation reserveSmall(long bytes, Executor loop, Holder holder) {
+        return UNLIMITED.reserve(bytes, loop, holder);
+    }
 
     /**
      * As {@link #reserve}, for a client that has not logged in. Such clients share a smaller pool

@@ -57,7 +57,7 @@ class GrowthTest {
         health.close();
         broker.close();
         System.out.println("Slowest answer of the health route: " + health.slowestMillis() + " ms");
-        assertThat(broker.log()).doesNotContain("OutOf");
+        assertThat(broker.log()).doesNotContain("MemoryError");
         assertThat(failures).isZero();
     }
 

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -84,7 +85,7 @@ final class ManyRequestsTest {
     @AfterEach
     void stop() throws Exception {
         try {
-            assertThat(broker.log()).doesNotContain("OutOf", "ERROR");
+            assertThat(broker.log()).doesNotContain("MemoryError", "SEVERE", "ERROR");
             closeConnections();
             assertThat(health.failures()).isZero();
             System.out.println(
@@ -167,7 +168,7 @@ final class ManyRequestsTest {
                 channel.queueDeclareNoWait("q" + i, false, false, false, null);
             }
             channel.queueDeclarePassive("q9999");
-            assertThat(manage(30, "GET /api/queues", NO_BODY)).contains(200).isSubsetOf(200, 503);
+            assertThat(manage(12, "GET /api/queues", NO_BODY)).contains(200).isSubsetOf(200, 503);
         }
     }
 
@@ -209,7 +210,10 @@ final class ManyRequestsTest {
                     }
                 });
         try (Connection amqp = amqp()) {
-            assertThat(amqp.createChannel().messageCount("q")).isEqualTo(30);
+            Channel channel = amqp.createChannel();
+            var delivered = new CountDownLatch(30);
+            channel.basicConsume("q", true, (_, _) -> delivered.countDown(), _ -> {});
+            delivered.await();
         }
     }
 

@@ -13,9 +13,15 @@ import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.SystemProperties;
 
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.runtime.Heap;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.memory.RawClients.Http;
 import io.mortise.tests.memory.RawClients.Kafka;
@@ -184,6 +190,7 @@ final class MemoryBudgetTest {
         }
         Await.until("an empty pool", () -> http.metric("mortise_memory_transit_bytes") == 0);
 
+        assertSmallMessagesWaitForTheirOwnPool();
         assertPipelinedManagementRequestsAreAnsweredInOrder();
         try (var leaving = new Socket(InetAddress.getLoopbackAddress(), broker.port("kafka"))) {
             leaving.getOutputStream().write(ByteBuffer.allocate(100_000).putInt(LARGE).array());
@@ -237,6 +244,43 @@ final class MemoryBudgetTest {
         fields.putAll(Map.of("sysFlag", "5", "commitOffset", "0", "subscription", "*"));
         fields.putAll(Map.of("queueOffset", "0", "maxMsgNums", "1"));
         return RawClients.callRemoting(broker.port("rocketmq"), 11, fields, new byte[0]).getBody();
+    }
+
+    private void assertSmallMessagesWaitForTheirOwnPool() throws Exception {
+        var factory = new ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(broker.port("amqp"));
+        var holder =
+                new MemoryBudget.Holder() {
+                    @Override
+                    public void granted() {}
+
+                    @Override
+                    public void stalled(Refusal refusal) {}
+                };
+        try (Connection amqp = factory.newConnection()) {
+            Channel channel = amqp.createChannel();
+            channel.confirmSelect();
+            List<Future<?>> waiting = new ArrayList<>();
+            try (Registration _ =
+                    broker.broker().memory().reserveSmall(1L << 40, Runnable::run, holder)) {
+                channel.basicPublish("", "q", null, new byte[10_000]);
+                waiting.add(
+                        threads.submit(
+                                () -> {
+                                    RawClients.publishMqtt(broker.port("mqtt"), "old", 120_000);
+                                    return true;
+                                }));
+                waiting.add(
+                        threads.submit(() -> assertThat(sendGrpc(120_000, 1)).isEqualTo(Code.OK)));
+                Await.until("all wait", () -> http.metric("mortise_memory_transit_waiting") == 3);
+                RawClients.publishMqtt(broker.port("mqtt"), "old", 8_000);
+            }
+            assertThat(channel.waitForConfirms()).isTrue();
+            for (Future<?> each : waiting) {
+                each.get();
+            }
+        }
     }
 
     private void assertPipelinedManagementRequestsAreAnsweredInOrder() throws Exception {

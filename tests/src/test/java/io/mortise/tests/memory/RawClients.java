@@ -24,7 +24,6 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
 import java.io.ByteArrayOutputStream;
@@ -71,17 +70,24 @@ final class RawClients {
         try (Socket socket = connect(port)) {
             socket.getOutputStream().write("\20\14\0\4MQTT\4\2\0\0\0\0".getBytes(UTF_8));
             assertThat(socket.getInputStream().readNBytes(4)).containsExactly(0x20, 2, 0, 0);
-            var head = new ByteArrayOutputStream();
-            head.write(0x32);
-            for (int left = 4 + topic.length() + bytes; left > 0; left >>= 7) {
-                head.write((left & 0x7F) | (left > 0x7F ? 0x80 : 0));
-            }
-            head.write(new byte[] {0, (byte) topic.length()});
-            head.write((topic + "\0\1").getBytes(UTF_8));
-            head.writeTo(socket.getOutputStream());
+            socket.getOutputStream().write(mqttPublishHead(topic, 1, bytes));
             writeZeros(socket, bytes);
             assertThat(socket.getInputStream().readNBytes(4)).containsExactly(0x40, 2, 0, 1);
         }
+    }
+
+    /** Returns a PUBLISH at QoS 1 up to its payload. */
+    static byte[] mqttPublishHead(String topic, int packetId, int bytes) {
+        var head = new ByteArrayOutputStream();
+        head.write(0x32);
+        for (int left = 4 + topic.length() + bytes; left > 0; left >>= 7) {
+            head.write((left & 0x7F) | (left > 0x7F ? 0x80 : 0));
+        }
+        head.writeBytes(new byte[] {0, (byte) topic.length()});
+        head.writeBytes(topic.getBytes(UTF_8));
+        head.write(packetId >> 8);
+        head.write(packetId);
+        return head.toByteArray();
     }
 
     static void writeZeros(Socket socket, int bytes) throws IOException {
@@ -115,22 +121,24 @@ final class RawClients {
 
     /** Sends a message by RocketMQ's remoting protocol. */
     static void sendRemoting(int port, String topic, int bytes) throws Exception {
-        var fields =
-                Map.of(
-                        "producerGroup",
-                        "p",
-                        "topic",
-                        topic,
-                        "queueId",
-                        "0",
-                        "sysFlag",
-                        "0",
-                        "bornTimestamp",
-                        "1",
-                        "flag",
-                        "0");
-        RemotingCommand response = callRemoting(port, 10, fields, new byte[bytes]);
+        RemotingCommand response = callRemoting(port, 10, sendFields(topic), new byte[bytes]);
         assertThat(response.getCode()).as(response.getRemark()).isZero();
+    }
+
+    static Map<String, String> sendFields(String topic) {
+        return Map.of(
+                "producerGroup",
+                "p",
+                "topic",
+                topic,
+                "queueId",
+                "0",
+                "sysFlag",
+                "0",
+                "bornTimestamp",
+                "1",
+                "flag",
+                "0");
     }
 
     /** Returns the head of an HTTP request. */
@@ -281,6 +289,10 @@ final class RawClients {
 
         /** Writes the first record of an idempotent producer to partition 0. */
         Errors produce(String topic, long producerId, byte[] value) {
+            return call(produceRequest(topic, producerId, value), 11);
+        }
+
+        static ProduceRequestData produceRequest(String topic, long producerId, byte[] value) {
             var records =
                     MemoryRecords.withIdempotentRecords(
                             Compression.NONE, producerId, (short) 0, 0, new SimpleRecord(value));
@@ -293,38 +305,51 @@ final class RawClients {
                                             List.of(
                                                     new PartitionProduceData()
                                                             .setRecords(records))));
-            return call(request, 11);
+            return request;
         }
 
         Errors call(ApiMessage message, int version) {
             try {
-                RequestHeader header = send(message, version);
-                return AbstractResponse.parseResponse(ByteBuffer.wrap(readFrame(socket)), header)
-                        .errorCounts()
-                        .keySet()
-                        .stream()
-                        .filter(it -> it != Errors.NONE)
-                        .findFirst()
-                        .orElse(Errors.NONE);
+                send(message, version);
+                return receive(ApiKeys.forId(message.apiKey()), version);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
 
+        Errors receive(ApiKeys api, int version) throws IOException {
+            return AbstractResponse.parseResponse(
+                            ByteBuffer.wrap(readFrame(socket)), header(api, version))
+                    .errorCounts()
+                    .keySet()
+                    .stream()
+                    .filter(it -> it != Errors.NONE)
+                    .findFirst()
+                    .orElse(Errors.NONE);
+        }
+
         /** Sends a request and leaves its response unread. */
-        RequestHeader send(ApiMessage message, int version) throws IOException {
-            var header =
-                    new RequestHeader(ApiKeys.forId(message.apiKey()), (short) version, "raw", 1);
-            byte[] bytes =
-                    Utils.toArray(
-                            RequestUtils.serialize(
-                                    header.data(),
-                                    header.headerVersion(),
-                                    message,
-                                    (short) version));
-            socket.getOutputStream().write(ByteBuffer.allocate(4).putInt(bytes.length).array());
-            socket.getOutputStream().write(bytes);
-            return header;
+        void send(ApiMessage message, int version) throws IOException {
+            write(frame(message, version));
+        }
+
+        void write(byte[] frame) throws IOException {
+            socket.getOutputStream().write(frame);
+        }
+
+        static byte[] frame(ApiMessage message, int version) {
+            RequestHeader header = header(ApiKeys.forId(message.apiKey()), version);
+            ByteBuffer bytes =
+                    RequestUtils.serialize(
+                            header.data(), header.headerVersion(), message, (short) version);
+            return ByteBuffer.allocate(4 + bytes.remaining())
+                    .putInt(bytes.remaining())
+                    .put(bytes)
+                    .array();
+        }
+
+        private static RequestHeader header(ApiKeys api, int version) {
+            return new RequestHeader(api, (short) version, "raw", 1);
         }
 
         @Override

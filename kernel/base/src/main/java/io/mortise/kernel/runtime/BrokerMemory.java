@@ -11,6 +11,7 @@ import io.mortise.spi.runtime.Scheduler;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,7 +29,9 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
 
     private final HeapBudget state;
     private final TransitPool transit;
+    private final TransitPool small;
     private final TransitPool beforeLogin;
+    private final List<TransitPool> pools;
     private final AtomicLong responseBytes = new AtomicLong();
     private final Registration sampling;
 
@@ -47,6 +50,8 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
         this.state = new HeapBudget(heap, clock, refusals);
         this.transit = new TransitPool(transitBytes, clock);
         this.beforeLogin = new TransitPool(transitBytes / 4, clock);
+        this.small = new TransitPool(transitBytes / 2, clock);
+        this.pools = List.of(transit, small, beforeLogin);
         registerGauges(metrics);
         this.sampling = scheduler.repeat(this::sample, SAMPLE_NANOS);
     }
@@ -76,6 +81,11 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     @Override
     public Reservation reserve(long bytes, Executor loop, Holder holder) {
         return transit.reserve(bytes, loop, holder);
+    }
+
+    @Override
+    public Reservation reserveSmall(long bytes, Executor loop, Holder holder) {
+        return small.reserve(bytes, loop, holder);
     }
 
     @Override
@@ -122,7 +132,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
         metrics.gauge(
                 "mortise_memory_transit_bytes",
                 "Bytes reserved for large frames and bodies",
-                () -> transit.usedBytes() + beforeLogin.usedBytes());
+                () -> pools.stream().mapToLong(TransitPool::usedBytes).sum());
         metrics.gauge(
                 "mortise_memory_transit_limit_bytes",
                 "Bytes that can be reserved for large frames and bodies",
@@ -130,7 +140,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
         metrics.gauge(
                 "mortise_memory_transit_waiting",
                 "Large frames and bodies that wait for memory",
-                () -> transit.waiting() + beforeLogin.waiting());
+                () -> pools.stream().mapToLong(TransitPool::waiting).sum());
         metrics.gauge(
                 "mortise_memory_response_bytes",
                 "Bytes that large responses hold until they are sent",
@@ -139,8 +149,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
 
     private void sample() {
         state.sample();
-        transit.reportStalls();
-        beforeLogin.reportStalls();
+        pools.forEach(TransitPool::reportStalls);
     }
 
     @Override

@@ -175,7 +175,8 @@ final class TransitPool {
             if (received == bytes || periods == 0) {
                 return false;
             }
-            long expected = Math.max(MemoryBudget.SMALL_BYTES, bytes / MAX_PERIODS);
+            long expected =
+                    Math.max(Math.min(MemoryBudget.SMALL_BYTES, bytes / 4), bytes / MAX_PERIODS);
             boolean stalled = (received - receivedBeforePeriod) / periods < expected;
             periodStartNanos = now;
             receivedBeforePeriod = received;

@@ -24,6 +24,9 @@ import java.util.function.Supplier;
 public final class LoopTurn implements Runnable {
     private static final long REST_NANOS = 150_000;
 
+    /** With this many full partitions, their waiting batches alone take many megabytes. */
+    private static final int MANY_BLOCKED = 64;
+
     private final Executor loop;
     private final ByteBufAllocator buffers;
     private final List<Runnable> dirty = new ArrayList<>();
@@ -97,6 +100,11 @@ public final class LoopTurn implements Runnable {
 
     void blocked(PartitionWriter writer) {
         blocked.add(writer);
+    }
+
+    /** Returns the writer that was blocked last if many are blocked, otherwise null. */
+    @Nullable PartitionWriter lastOfManyBlocked() {
+        return blocked.size() < MANY_BLOCKED ? null : blocked.getLast();
     }
 
     void open(PartitionWriter writer) {

@@ -14,6 +14,7 @@ import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.runtime.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -213,10 +214,14 @@ public final class Publisher {
                 callback,
                 sequenced);
         writer.by(who);
+        boolean tiny = message.payload().readableBytes() <= MemoryBudget.TINY_BYTES;
         message.payload().release();
-        if (writer.blocked()) {
+        // A writer is found blocked only at the end of the turn. Publishers with a partition each
+        // would all get another batch in by then.
+        PartitionWriter full = writer.blocked() ? writer : tiny ? null : turn.lastOfManyBlocked();
+        if (full != null) {
             who.stalled();
-            writer.whenOpen(who::resumed);
+            full.whenOpen(who::resumed);
         }
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
+import io.mortise.kernel.runtime.JvmMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -12,9 +13,15 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 
+import java.util.concurrent.atomic.AtomicInteger;
+
 /**
  * Sizes of one connection's read buffers: a stranger gets little, an established connection what it
  * makes use of. One per connection, on its loop.
+ *
+ * <p>A protocol learns that it must stop reading only after it has taken a round of reads. So that
+ * many connections cannot exhaust direct memory that way, rounds get shorter as more connections
+ * send in bulk.
  */
 final class ReadBuffers implements RecvByteBufAllocator {
     /** For a connection that has not sent a whole frame yet. */
@@ -23,7 +30,19 @@ final class ReadBuffers implements RecvByteBufAllocator {
     private static final AdaptiveRecvByteBufAllocator GROWN =
             new AdaptiveRecvByteBufAllocator(512, 2048, 64 << 10);
 
-    private final SwitchingHandle handle = new SwitchingHandle((ExtendedHandle) FIRST.newHandle());
+    /** The shortest round. A connection whose last round was this long counts as a bulk sender. */
+    private static final int MIN_ROUND_BYTES = 4 << 10;
+
+    private static final long ALL_ROUNDS_BYTES = JvmMemory.maxDirectBytes() / 32;
+
+    /** Of the whole JVM, as direct memory is. */
+    private static final AtomicInteger BULK_SENDERS = new AtomicInteger();
+
+    private final SwitchingHandle handle;
+
+    private ReadBuffers(Channel channel) {
+        handle = new SwitchingHandle(channel, (ExtendedHandle) FIRST.newHandle());
+    }
 
     /** Sets up the buffers of an accepted channel that is on no loop yet. */
     static ReadBuffers of(Channel channel) {
@@ -31,7 +50,7 @@ final class ReadBuffers implements RecvByteBufAllocator {
         // and with a heap of up to 512 MB takes every buffer over 16 KB from the system and zeroes
         // it.
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
-        var buffers = new ReadBuffers();
+        var buffers = new ReadBuffers(channel);
         channel.config().setRecvByteBufAllocator(buffers);
         return buffers;
     }
@@ -49,10 +68,16 @@ final class ReadBuffers implements RecvByteBufAllocator {
 
     /** A transport keeps the first handle that it is given, so the handle itself must change. */
     private static final class SwitchingHandle implements ExtendedHandle {
+        private final Channel channel;
+        private boolean bulk;
+        private boolean watchesClose;
+        private int roundBytes;
+        private int roundLimit = MIN_ROUND_BYTES;
         private ExtendedHandle delegate;
         private @org.jspecify.annotations.Nullable ExtendedHandle next;
 
-        SwitchingHandle(ExtendedHandle first) {
+        SwitchingHandle(Channel channel, ExtendedHandle first) {
+            this.channel = channel;
             this.delegate = first;
         }
 
@@ -68,16 +93,22 @@ final class ReadBuffers implements RecvByteBufAllocator {
                 next = null;
             }
             delegate.reset(config);
+            roundBytes = 0;
+            roundLimit =
+                    Math.clamp(
+                            ALL_ROUNDS_BYTES / (BULK_SENDERS.get() + 1),
+                            MIN_ROUND_BYTES,
+                            Integer.MAX_VALUE);
         }
 
         @Override
         public ByteBuf allocate(ByteBufAllocator alloc) {
-            return delegate.allocate(alloc);
+            return alloc.ioBuffer(guess());
         }
 
         @Override
         public int guess() {
-            return delegate.guess();
+            return Math.min(delegate.guess(), Integer.highestOneBit(roundLimit));
         }
 
         @Override
@@ -88,6 +119,7 @@ final class ReadBuffers implements RecvByteBufAllocator {
         @Override
         public void lastBytesRead(int bytes) {
             delegate.lastBytesRead(bytes);
+            roundBytes += Math.max(0, bytes);
         }
 
         @Override
@@ -107,17 +139,29 @@ final class ReadBuffers implements RecvByteBufAllocator {
 
         @Override
         public boolean continueReading() {
-            return delegate.continueReading();
+            return roundBytes < roundLimit && delegate.continueReading();
         }
 
         @Override
         public boolean continueReading(UncheckedBooleanSupplier maybeMoreData) {
-            return delegate.continueReading(maybeMoreData);
+            return roundBytes < roundLimit && delegate.continueReading(maybeMoreData);
         }
 
         @Override
         public void readComplete() {
             delegate.readComplete();
+            setBulk(roundBytes >= MIN_ROUND_BYTES && channel.isOpen());
+        }
+
+        private void setBulk(boolean now) {
+            if (now != bulk) {
+                bulk = now;
+                BULK_SENDERS.addAndGet(now ? 1 : -1);
+            }
+            if (now && !watchesClose) {
+                watchesClose = true;
+                channel.closeFuture().addListener(_ -> setBulk(false));
+            }
         }
     }
 }

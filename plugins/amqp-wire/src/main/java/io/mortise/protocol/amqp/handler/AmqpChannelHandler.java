@@ -222,7 +222,11 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
         int headerSize = payload.readableBytes();
         ContentHeader came = handlers.loop().decoder().header(payload);
         boolean whole = channel.content().header(came, handlers.settings().maxMessageBytes());
-        channel.incoming().begin(headerSize + came.bodySize());
+        if (channel.transaction() == null) {
+            channel.incoming().beginUnheld(headerSize + came.bodySize());
+        } else {
+            channel.incoming().begin(headerSize + came.bodySize());
+        }
         return whole;
     }
 

@@ -15,9 +15,9 @@ import java.util.concurrent.RejectedExecutionException;
 
 /**
  * One connection's share of the broker's memory budget. A message has memory from its content
- * header until it is in the log, and a large delivery until it is written to the socket. A few
- * small messages need no reservation. While a reservation waits, no frame is read. On the
- * connection's loop.
+ * header until it is in the log, and a large delivery until it is written to the socket. Tiny
+ * messages, and a few small ones that are interleaved or in a transaction, need no reservation.
+ * While a reservation waits, no frame is read. On the connection's loop.
  */
 public final class ConnectionMemory implements Overdraft.Borrower {
     /** The bytes of small messages that a connection may hold without a reservation. */
@@ -27,6 +27,9 @@ public final class ConnectionMemory implements Overdraft.Borrower {
     private static final int MIN_PROGRESS_BYTES = 1 << 20;
 
     private static final int PERIOD_SECONDS = 30;
+
+    /** The budget reports a stall every 10 s. */
+    private static final int MAX_STALLS = PERIOD_SECONDS / 10;
 
     private final ClientConnection connection;
     private final MemoryBudget budget;
@@ -38,6 +41,9 @@ public final class ConnectionMemory implements Overdraft.Borrower {
 
     /** The claims that only further frames of this client can end. */
     private int openClaims;
+
+    /** The claim of the small message that is arriving. It is not among the open claims. */
+    private @Nullable Claim small;
 
     private int unsentDeliveries;
     private int secondsHolding;
@@ -53,18 +59,23 @@ public final class ConnectionMemory implements Overdraft.Borrower {
     final class Claim implements Registration, MemoryBudget.Holder {
         private final long bytes;
         private @Nullable Registration memory;
-        private boolean open = true;
+        private boolean open;
+        private int stalls;
         private boolean overdrawn;
 
-        private Claim(long bytes) {
+        private Claim(long bytes, boolean open) {
             this.bytes = bytes;
-            openClaims++;
+            this.open = open;
+            openClaims += open ? 1 : 0;
         }
 
         /** The message is on its way into the log, and ends without further frames. */
         void published() {
             openClaims -= open ? 1 : 0;
             open = false;
+            if (equals(small)) {
+                small = null;
+            }
         }
 
         @Override
@@ -72,9 +83,17 @@ public final class ConnectionMemory implements Overdraft.Borrower {
             endWait();
         }
 
+        /** Called only for a small message. For the others, tick() watches the whole connection. */
         @Override
         public void stalled(Refusal refusal) {
-            // never called: tick() watches the whole connection instead
+            if (!equals(small) || memory == null) {
+                return;
+            }
+            if (connection.loop().isLowOnDisk()) {
+                memory.close(); // its publisher may stay blocked for long
+            } else if (!connection.isHeldBack() && ++stalls == MAX_STALLS) {
+                connection.close(stallError(), null);
+            }
         }
 
         @Override
@@ -107,13 +126,37 @@ public final class ConnectionMemory implements Overdraft.Borrower {
     }
 
     /**
+     * Reserves memory for a small message, and stops reading until it is granted.
+     *
+     * @return null if the message is tiny or large, or if waiting would hold up other messages of
+     *     this connection that have memory
+     */
+    @Nullable Claim claimSmall(long bytes) {
+        if (bytes <= MemoryBudget.TINY_BYTES
+                || bytes > MemoryBudget.SMALL_BYTES
+                || small != null
+                || openClaims > 0) {
+            return null;
+        }
+        var claim = new Claim(bytes, false);
+        Reservation reservation = budget.reserveSmall(bytes, connection.loop().executor(), claim);
+        claim.memory = reservation;
+        small = claim;
+        if (!reservation.isGranted()) {
+            waiting = claim;
+            connection.gate().waitForMemory();
+        }
+        return claim;
+    }
+
+    /**
      * Reserves memory, and stops reading until it is granted.
      *
      * @throws AmqpException CONTENT_TOO_LARGE if the connection has too many unfinished messages
      */
     Claim claim(long bytes) {
         boolean holdsOthers = openClaims > 0;
-        var claim = new Claim(bytes);
+        var claim = new Claim(bytes, true);
         if (!holdsOthers && connection.loop().isLowOnDisk()) {
             // A blocked publisher must not hold the memory that consumers need to free the disk.
             waiting = claim;
@@ -246,7 +289,7 @@ public final class ConnectionMemory implements Overdraft.Borrower {
 
     /** Called each second. Returns true if the client keeps others waiting without progress. */
     boolean tick() {
-        int granted = waiting == null ? openClaims : openClaims - 1;
+        int granted = waiting != null && waiting.open ? openClaims - 1 : openClaims;
         boolean excused = connection.isHeldBack() && !connection.loop().isLowOnDisk();
         if (unsentDeliveries == 0 && (granted == 0 || excused)) {
             secondsHolding = 0;

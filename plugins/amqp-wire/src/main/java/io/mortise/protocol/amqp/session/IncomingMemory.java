@@ -33,6 +33,14 @@ public final class IncomingMemory {
         }
     }
 
+    /** As {@link #begin} outside a transaction, where the memory is needed only briefly. */
+    public void beginUnheld(long contentBytes) {
+        claim = memory.claimSmall(contentBytes + OVERHEAD_BYTES);
+        if (claim == null) {
+            begin(contentBytes);
+        }
+    }
+
     /** Hands over the memory of a message that waits in a transaction; the caller closes it. */
     public Registration keep() {
         Registration kept = claim;
@@ -45,7 +53,7 @@ public final class IncomingMemory {
     /**
      * Hands over the memory of a message that goes into the log now; the caller closes it.
      *
-     * @return null for a small message
+     * @return null for a message without a reservation
      */
     public @Nullable Registration publish() {
         ConnectionMemory.Claim taken = claim;

@@ -5,6 +5,7 @@ package io.mortise.protocol.kafka.codec;
 
 import io.mortise.connections.FrameReservation;
 import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -25,7 +26,7 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private static final int TLS_HANDSHAKE = 0x1603;
 
     /** A frame's buffer is at most so many times what has arrived of it; each growth is a copy. */
-    private static final long GROWTH = 4;
+    private static final long GROWTH = 2;
 
     private final int maxFrameBytes;
     private final FrameReservation memory;
@@ -35,7 +36,7 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     /**
      * @param maxFrameBytes a longer frame ends the connection
-     * @param memory is told of large frames; the connection stops reading while it waits
+     * @param memory is told of incomplete frames; the connection stops reading while it waits
      * @param admitsLargeFrame asked while a large frame arrives; if it returns false, the
      *     connection has stopped reading or is closed
      */
@@ -78,6 +79,10 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
             }
         }
         int total = LENGTH_BYTES + checkedLength(started);
+        int arrived = started.readableBytes() + in.readableBytes();
+        if (arrived < total && reserve(total, arrived) && started.capacity() < total) {
+            started.capacity(total);
+        }
         append(started, in, total - started.readableBytes());
         if (started.readableBytes() == total) {
             partial = null;
@@ -85,12 +90,14 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
             memory.arrived();
             Registration reserved = memory.take();
             ctx.fireChannelRead(reserved == null ? started : new ReservedFrame(started, reserved));
-        } else if (FrameReservation.isNeeded(total, started.readableBytes())
-                && admitsLargeFrame.getAsBoolean()
-                && memory.arriving(total, started.readableBytes())
-                && started.capacity() < total) {
-            started.capacity(total);
         }
+    }
+
+    /** Returns true if the incomplete frame has its memory. */
+    private boolean reserve(int total, int arrived) {
+        return FrameReservation.isNeeded(total, arrived)
+                && (total <= MemoryBudget.SMALL_BYTES || admitsLargeFrame.getAsBoolean())
+                && memory.arriving(total, arrived);
     }
 
     private void cutWholeFrames(ChannelHandlerContext ctx, ByteBuf in) {

@@ -157,9 +157,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
      * is authenticated without SASL before more of its frame is read. Event loop.
      */
     public boolean admitsLargeFrame() {
-        if (identity.principalIfKnown() == null && stalls == 0) {
+        if (!isLoggedIn() && stalls == 0) {
             identity.logInWithoutSasl(this, "a large request");
         }
+        return isLoggedIn();
+    }
+
+    @Override
+    public boolean isLoggedIn() {
         return identity.principalIfKnown() != null;
     }
 

@@ -74,6 +74,8 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
                 frames.read(in, context.alloc(), this);
                 if (memory.isWaiting()) {
                     connection.pause(ClientConnection.MEMORY);
+                } else if (memory.isActive()) {
+                    connection.checkPressure(); // before the next packet takes over the reservation
                 }
             }
         } finally {
@@ -164,6 +166,11 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
             fault(length);
         }
         return length;
+    }
+
+    @Override
+    public boolean isLoggedIn() {
+        return connection.state() != State.NEW;
     }
 
     @Override

@@ -82,11 +82,17 @@ public final class GrpcConnection {
         /** Reserves memory while a large request arrives, and releases it afterwards. */
         void reserve() {
             if (reader.call().ended()
-                    || reader.arrivedBytes() <= FrameReservation.UNRESERVED_BYTES) {
+                    || !FrameReservation.isNeeded(reader.declaredBytes(), reader.arrivedBytes())) {
                 release();
                 return;
             }
             boolean begins = !memory.isActive();
+            boolean small = reader.declaredBytes() <= MemoryBudget.SMALL_BYTES;
+            if (begins && small && reservingCalls > 0) {
+                return; // it must neither wait nor be refused; MOST_WAITING_BYTES bounds it
+            } else if (begins && !small) {
+                streams.values().forEach(Stream::releaseSmall);
+            }
             memory.arriving(reader.declaredBytes(), reader.arrivedBytes());
             if (begins && memory.isActive()) {
                 reservingCalls++;
@@ -98,6 +104,13 @@ public final class GrpcConnection {
                 } else if (memory.isWaiting()) {
                     channel.config().setAutoRead(false);
                 }
+            }
+        }
+
+        /** Makes way for a large request, which can wait only while no other call holds memory. */
+        private void releaseSmall() {
+            if (reader.declaredBytes() <= MemoryBudget.SMALL_BYTES) {
+                release();
             }
         }
 

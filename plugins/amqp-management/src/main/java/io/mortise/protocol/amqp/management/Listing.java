@@ -132,7 +132,7 @@ final class Listing {
         List<T> sorted = new ArrayList<>(list);
         if (by != null && !by.isEmpty()) {
             String[] path = by.split("\\.");
-            Map<T, @Nullable Object> keys = new IdentityHashMap<>();
+            var keys = new IdentityHashMap<T, @Nullable Object>();
             list.forEach(it -> keys.put(it, find(row.apply(it), path)));
             sorted.sort((one, other) -> compare(keys.get(one), keys.get(other)));
         }

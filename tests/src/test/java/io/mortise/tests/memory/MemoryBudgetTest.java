@@ -264,7 +264,12 @@ final class MemoryBudgetTest {
             List<Future<?>> waiting = new ArrayList<>();
             try (Registration _ =
                     broker.broker().memory().reserveSmall(1L << 40, Runnable::run, holder)) {
-                channel.basicPublish("", "q", null, new byte[10_000]);
+                waiting.add(
+                        threads.submit(
+                                () -> {
+                                    channel.basicPublish("", "q", null, new byte[120_000]);
+                                    return assertThat(channel.waitForConfirms()).isTrue();
+                                }));
                 waiting.add(
                         threads.submit(
                                 () -> {
@@ -276,7 +281,6 @@ final class MemoryBudgetTest {
                 Await.until("all wait", () -> http.metric("mortise_memory_transit_waiting") == 3);
                 RawClients.publishMqtt(broker.port("mqtt"), "old", 8_000);
             }
-            assertThat(channel.waitForConfirms()).isTrue();
             for (Future<?> each : waiting) {
                 each.get();
             }

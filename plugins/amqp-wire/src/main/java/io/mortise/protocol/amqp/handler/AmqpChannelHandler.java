@@ -48,6 +48,9 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
     private boolean reading;
     private boolean outOfStep;
 
+    /** The rest of the read that is being decoded. */
+    private ByteBuf unread = Unpooled.EMPTY_BUFFER;
+
     public AmqpChannelHandler(LoopHandlers handlers, Connection accepted) {
         this.handlers = handlers;
         this.connection = new ClientConnection(accepted, handlers.loop(), this);
@@ -127,6 +130,7 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
 
     private void read(ByteBuf in) {
         reading = true;
+        unread = in;
         try {
             boolean framed = connection.state() != State.HEADER && !outOfStep;
             if (framed && connection.state() != State.CLOSED) {
@@ -138,6 +142,7 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
             Steps.fail(connection, null, e);
         } finally {
             reading = false;
+            unread = Unpooled.EMPTY_BUFFER;
             if (connection.state() == State.CLOSED) {
                 frames.release(); // nothing kept will be read
             }
@@ -222,8 +227,8 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
         int headerSize = payload.readableBytes();
         ContentHeader came = handlers.loop().decoder().header(payload);
         boolean whole = channel.content().header(came, handlers.settings().maxMessageBytes());
-        if (channel.transaction() == null) {
-            channel.incoming().beginUnheld(headerSize + came.bodySize());
+        if (channel.transaction() == null && came.bodySize() > unread.readableBytes()) {
+            channel.incoming().beginIncomplete(headerSize + came.bodySize());
         } else {
             channel.incoming().begin(headerSize + came.bodySize());
         }

@@ -33,8 +33,8 @@ public final class IncomingMemory {
         }
     }
 
-    /** As {@link #begin} outside a transaction, where the memory is needed only briefly. */
-    public void beginUnheld(long contentBytes) {
+    /** As {@link #begin} for a message outside a transaction whose body needs further reads. */
+    public void beginIncomplete(long contentBytes) {
         claim = memory.claimSmall(contentBytes + OVERHEAD_BYTES);
         if (claim == null) {
             begin(contentBytes);

@@ -11,16 +11,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.Executor;
 
 /**
- * Reserves memory for the large frame that a connection is receiving. The connection stops reading
- * while it {@linkplain #isWaiting waits}, but keeps the bytes that were already on their way. Used
- * on the connection's event loop.
+ * Reserves memory for the frame that a connection is receiving. The connection stops reading while
+ * it {@linkplain #isWaiting waits}, but keeps the bytes that were already on their way. Used on the
+ * connection's event loop.
  */
 public final class FrameReservation implements MemoryBudget.Holder {
-    /**
-     * The largest read. Memory is reserved only beyond it, so that a declared length alone, or the
-     * tail of the read before a pause, reserves nothing.
-     */
-    public static final int UNRESERVED_BYTES = 64 * 1024;
+    /** Memory is reserved only beyond this, so that a declared length alone reserves nothing. */
+    private static final int UNRESERVED_BYTES = 2 * 1024;
 
     private final MemoryBudget budget;
     private final Executor loop;
@@ -39,6 +36,11 @@ public final class FrameReservation implements MemoryBudget.Holder {
          * it has stopped reading for a reason of its own.
          */
         void frameStalled(Refusal refusal);
+
+        /** Returns false if the client has not logged in yet, so that it must not delay others. */
+        default boolean isLoggedIn() {
+            return true;
+        }
     }
 
     public FrameReservation(MemoryBudget budget, Executor loop, Reader reader) {
@@ -47,22 +49,36 @@ public final class FrameReservation implements MemoryBudget.Holder {
         this.reader = reader;
     }
 
+    /** Returns true if an incomplete frame needs a reservation before more of it is read. */
+    public static boolean isNeeded(int frameBytes, int arrivedBytes) {
+        return frameBytes > MemoryBudget.TINY_BYTES && arrivedBytes > UNRESERVED_BYTES;
+    }
+
     /**
      * Reports how much of an incomplete frame has arrived.
      *
      * @return true if memory is reserved for the whole frame
      */
     public boolean arriving(int frameBytes, int arrivedBytes) {
-        if (frameBytes <= MemoryBudget.SMALL_BYTES || arrivedBytes <= UNRESERVED_BYTES) {
+        if (!isNeeded(frameBytes, arrivedBytes)) {
             return false;
         }
         releaseCompleted();
         if (reservation == null) {
-            reservation = budget.reserve(frameBytes, loop, this);
+            reservation = reserve(frameBytes);
         }
         reservation.received(arrivedBytes - reportedBytes);
         reportedBytes = arrivedBytes;
         return reservation.isGranted();
+    }
+
+    private MemoryBudget.Reservation reserve(int frameBytes) {
+        if (!reader.isLoggedIn()) {
+            return budget.reserveBeforeLogin(frameBytes, loop, this);
+        }
+        return frameBytes > MemoryBudget.SMALL_BYTES
+                ? budget.reserve(frameBytes, loop, this)
+                : budget.reserveSmall(frameBytes, loop, this);
     }
 
     /** Reports that the frame is whole. Its memory stays reserved until it is released. */

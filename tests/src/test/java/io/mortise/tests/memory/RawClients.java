@@ -24,7 +24,6 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
 import java.io.ByteArrayOutputStream;
@@ -47,16 +46,21 @@ import java.util.stream.IntStream;
 
 /** Clients that send exactly the requests that a test names, without retries. */
 final class RawClients {
+    /** The credentials guest:guest. */
+    static final String GUEST = "Basic Z3Vlc3Q6Z3Vlc3Q=";
+
+    static final String MANAGEMENT_PUBLISH = "POST /api/exchanges/%2F/amq.default/publish";
+
     private RawClients() {}
 
-    private static Socket connect(int port) throws IOException {
+    static Socket connect(int port) throws IOException {
         var socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(120_000);
         socket.setTcpNoDelay(true);
         return socket;
     }
 
-    private static byte[] readFrame(Socket socket) throws IOException {
+    static byte[] readFrame(Socket socket) throws IOException {
         var in = new DataInputStream(socket.getInputStream());
         return in.readNBytes(in.readInt());
     }
@@ -66,17 +70,24 @@ final class RawClients {
         try (Socket socket = connect(port)) {
             socket.getOutputStream().write("\20\14\0\4MQTT\4\2\0\0\0\0".getBytes(UTF_8));
             assertThat(socket.getInputStream().readNBytes(4)).containsExactly(0x20, 2, 0, 0);
-            var head = new ByteArrayOutputStream();
-            head.write(0x32);
-            for (int left = 4 + topic.length() + bytes; left > 0; left >>= 7) {
-                head.write((left & 0x7F) | (left > 0x7F ? 0x80 : 0));
-            }
-            head.write(new byte[] {0, (byte) topic.length()});
-            head.write((topic + "\0\1").getBytes(UTF_8));
-            head.writeTo(socket.getOutputStream());
+            socket.getOutputStream().write(mqttPublishHead(topic, 1, bytes));
             writeZeros(socket, bytes);
             assertThat(socket.getInputStream().readNBytes(4)).containsExactly(0x40, 2, 0, 1);
         }
+    }
+
+    /** Returns a PUBLISH at QoS 1 up to its payload. */
+    static byte[] mqttPublishHead(String topic, int packetId, int bytes) {
+        var head = new ByteArrayOutputStream();
+        head.write(0x32);
+        for (int left = 4 + topic.length() + bytes; left > 0; left >>= 7) {
+            head.write((left & 0x7F) | (left > 0x7F ? 0x80 : 0));
+        }
+        head.writeBytes(new byte[] {0, (byte) topic.length()});
+        head.writeBytes(topic.getBytes(UTF_8));
+        head.write(packetId >> 8);
+        head.write(packetId);
+        return head.toByteArray();
     }
 
     static void writeZeros(Socket socket, int bytes) throws IOException {
@@ -86,13 +97,23 @@ final class RawClients {
         }
     }
 
+    /** Connects to RocketMQ's remoting listener, and logs in with a first request. */
+    static Socket connectRemoting(int port) throws IOException {
+        Socket socket = connect(port);
+        int getClusterInfo = 106;
+        socket.getOutputStream()
+                .write(RemotingCommand.createRequestCommand(getClusterInfo, null).encode().array());
+        readFrame(socket);
+        return socket;
+    }
+
     /** Sends one request of RocketMQ's remoting protocol, and returns its response. */
     static RemotingCommand callRemoting(int port, int code, Map<String, String> fields, byte[] body)
             throws Exception {
         RemotingCommand request = RemotingCommand.createRequestCommand(code, null);
         request.setExtFields(new HashMap<>(fields));
         request.setBody(body);
-        try (Socket socket = connect(port)) {
+        try (Socket socket = connectRemoting(port)) {
             socket.getOutputStream().write(request.encode().array());
             return RemotingCommand.decode(readFrame(socket));
         }
@@ -100,22 +121,52 @@ final class RawClients {
 
     /** Sends a message by RocketMQ's remoting protocol. */
     static void sendRemoting(int port, String topic, int bytes) throws Exception {
-        var fields =
-                Map.of(
-                        "producerGroup",
-                        "p",
-                        "topic",
-                        topic,
-                        "queueId",
-                        "0",
-                        "sysFlag",
-                        "0",
-                        "bornTimestamp",
-                        "1",
-                        "flag",
-                        "0");
-        RemotingCommand response = callRemoting(port, 10, fields, new byte[bytes]);
+        RemotingCommand response = callRemoting(port, 10, sendFields(topic), new byte[bytes]);
         assertThat(response.getCode()).as(response.getRemark()).isZero();
+    }
+
+    static Map<String, String> sendFields(String topic) {
+        return Map.of(
+                "producerGroup",
+                "p",
+                "topic",
+                topic,
+                "queueId",
+                "0",
+                "sysFlag",
+                "0",
+                "bornTimestamp",
+                "1",
+                "flag",
+                "0");
+    }
+
+    /** Returns the head of an HTTP request. */
+    static byte[] head(String methodAndPath, String authorization, int bodyBytes) {
+        return "%s HTTP/1.1\r\nHost: localhost\r\nAuthorization: %s\r\nContent-Length: %d\r\n\r\n"
+                .formatted(methodAndPath, authorization, bodyBytes)
+                .getBytes(UTF_8);
+    }
+
+    /** Sends an HTTP request, and reads no more of the response than its status. */
+    static int status(Socket socket, String methodAndPath, String authorization, byte[] body)
+            throws IOException {
+        socket.getOutputStream().write(head(methodAndPath, authorization, body.length));
+        socket.getOutputStream().write(body);
+        return Integer.parseInt(
+                new String(socket.getInputStream().readNBytes(12), UTF_8).substring(9));
+    }
+
+    /** Encodes JSON that is written with single quotes. */
+    static byte[] json(String text) {
+        return text.replace('\'', '"').getBytes(UTF_8);
+    }
+
+    /** Returns the body with which RabbitMQ's management API publishes to a queue. */
+    static byte[] managementMessage(String queue, int bytes) {
+        return json(
+                "{'routing_key':'%s','properties':{},'payload_encoding':'string','payload':'%s'}"
+                        .formatted(queue, "x".repeat(bytes)));
     }
 
     /** The HTTP API with the admin token. */
@@ -238,6 +289,10 @@ final class RawClients {
 
         /** Writes the first record of an idempotent producer to partition 0. */
         Errors produce(String topic, long producerId, byte[] value) {
+            return call(produceRequest(topic, producerId, value), 11);
+        }
+
+        static ProduceRequestData produceRequest(String topic, long producerId, byte[] value) {
             var records =
                     MemoryRecords.withIdempotentRecords(
                             Compression.NONE, producerId, (short) 0, 0, new SimpleRecord(value));
@@ -250,38 +305,51 @@ final class RawClients {
                                             List.of(
                                                     new PartitionProduceData()
                                                             .setRecords(records))));
-            return call(request, 11);
+            return request;
         }
 
         Errors call(ApiMessage message, int version) {
             try {
-                RequestHeader header = send(message, version);
-                return AbstractResponse.parseResponse(ByteBuffer.wrap(readFrame(socket)), header)
-                        .errorCounts()
-                        .keySet()
-                        .stream()
-                        .filter(it -> it != Errors.NONE)
-                        .findFirst()
-                        .orElse(Errors.NONE);
+                send(message, version);
+                return receive(ApiKeys.forId(message.apiKey()), version);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
 
+        Errors receive(ApiKeys api, int version) throws IOException {
+            return AbstractResponse.parseResponse(
+                            ByteBuffer.wrap(readFrame(socket)), header(api, version))
+                    .errorCounts()
+                    .keySet()
+                    .stream()
+                    .filter(it -> it != Errors.NONE)
+                    .findFirst()
+                    .orElse(Errors.NONE);
+        }
+
         /** Sends a request and leaves its response unread. */
-        RequestHeader send(ApiMessage message, int version) throws IOException {
-            var header =
-                    new RequestHeader(ApiKeys.forId(message.apiKey()), (short) version, "raw", 1);
-            byte[] bytes =
-                    Utils.toArray(
-                            RequestUtils.serialize(
-                                    header.data(),
-                                    header.headerVersion(),
-                                    message,
-                                    (short) version));
-            socket.getOutputStream().write(ByteBuffer.allocate(4).putInt(bytes.length).array());
-            socket.getOutputStream().write(bytes);
-            return header;
+        void send(ApiMessage message, int version) throws IOException {
+            write(frame(message, version));
+        }
+
+        void write(byte[] frame) throws IOException {
+            socket.getOutputStream().write(frame);
+        }
+
+        static byte[] frame(ApiMessage message, int version) {
+            RequestHeader header = header(ApiKeys.forId(message.apiKey()), version);
+            ByteBuffer bytes =
+                    RequestUtils.serialize(
+                            header.data(), header.headerVersion(), message, (short) version);
+            return ByteBuffer.allocate(4 + bytes.remaining())
+                    .putInt(bytes.remaining())
+                    .put(bytes)
+                    .array();
+        }
+
+        private static RequestHeader header(ApiKeys api, int version) {
+            return new RequestHeader(api, (short) version, "raw", 1);
         }
 
         @Override

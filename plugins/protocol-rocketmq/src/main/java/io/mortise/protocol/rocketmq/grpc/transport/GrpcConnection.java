@@ -61,6 +61,7 @@ public final class GrpcConnection {
     private final ChannelHandlerContext ctx;
     private final Runnable flush = this::flush;
     private boolean flushDue;
+    private boolean loggedIn;
 
     /** The calls that hold or await memory for a large request. */
     private int reservingCalls;
@@ -81,11 +82,17 @@ public final class GrpcConnection {
         /** Reserves memory while a large request arrives, and releases it afterwards. */
         void reserve() {
             if (reader.call().ended()
-                    || reader.arrivedBytes() <= FrameReservation.UNRESERVED_BYTES) {
+                    || !FrameReservation.isNeeded(reader.declaredBytes(), reader.arrivedBytes())) {
                 release();
                 return;
             }
             boolean begins = !memory.isActive();
+            boolean small = reader.declaredBytes() <= MemoryBudget.SMALL_BYTES;
+            if (begins && small && reservingCalls > 0) {
+                return; // it must neither wait nor be refused; MOST_WAITING_BYTES bounds it
+            } else if (begins && !small) {
+                streams.values().forEach(Stream::releaseSmall);
+            }
             memory.arriving(reader.declaredBytes(), reader.arrivedBytes());
             if (begins && memory.isActive()) {
                 reservingCalls++;
@@ -97,6 +104,13 @@ public final class GrpcConnection {
                 } else if (memory.isWaiting()) {
                     channel.config().setAutoRead(false);
                 }
+            }
+        }
+
+        /** Makes way for a large request, which can wait only while no other call holds memory. */
+        private void releaseSmall() {
+            if (reader.declaredBytes() <= MemoryBudget.SMALL_BYTES) {
+                release();
             }
         }
 
@@ -114,6 +128,11 @@ public final class GrpcConnection {
             release();
             reader.call().finish(GrpcStatus.RESOURCE_EXHAUSTED, why);
             reader.discard();
+        }
+
+        @Override
+        public boolean isLoggedIn() {
+            return loggedIn;
         }
 
         @Override
@@ -154,6 +173,11 @@ public final class GrpcConnection {
                             }
                         });
         this.ctx = channel.pipeline().addLast(http2).context(http2);
+    }
+
+    /** Reports that a call of this connection was authenticated. */
+    public void loggedIn() {
+        loggedIn = true;
     }
 
     /** Whether the client is so far behind with reading that it should be sent no more messages. */
@@ -314,8 +338,8 @@ public final class GrpcConnection {
                     if (context.channel().config().isAutoRead()) {
                         super.channelReadComplete(context);
                     } else {
-                        flush(context); // the superclass would read on while a call waits for
-                        // memory
+                        // The superclass would read on while a call waits for memory.
+                        flush(context);
                     }
                 }
             };

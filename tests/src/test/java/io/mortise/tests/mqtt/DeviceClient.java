@@ -58,7 +58,7 @@ final class DeviceClient implements AutoCloseable {
         sessionPresent = packet[0] == 1;
     }
 
-    private static final class UnavailableException extends IOException {}
+    static final class UnavailableException extends IOException {}
 
     /** Connects to a persistent session, and tries again while the broker says that it is busy. */
     static DeviceClient resume(int port, String clientId) throws IOException {
@@ -76,13 +76,17 @@ final class DeviceClient implements AutoCloseable {
     }
 
     void subscribe(String filter, int qos) throws IOException {
+        assertThat(trySubscribe(filter, qos)).as("%s is granted", filter).isTrue();
+    }
+
+    boolean trySubscribe(String filter, int qos) throws IOException {
         writeHeader(SUBSCRIBE, 5 + filter.length());
         out.writeShort(1);
         out.writeUTF(filter);
         out.write(qos);
         out.flush();
         assertThat(read()).isEqualTo(SUBACK);
-        assertThat((int) packet[2]).as("granted QoS of %s", filter).isEqualTo(qos);
+        return packet[2] == qos;
     }
 
     /** Publishes at QoS 1. The caller ends with {@link #awaitAcknowledgements}. */

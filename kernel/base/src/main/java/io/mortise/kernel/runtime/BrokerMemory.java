@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * The memory budget of a broker: a limit for state on the heap, and a pool for bytes in transit.
@@ -34,6 +35,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     private final List<TransitPool> pools;
     private final AtomicLong responseBytes = new AtomicLong();
     private final Registration sampling;
+    private volatile LongSupplier recoveryBytes = () -> 0;
 
     /**
      * Starts to watch the heap.
@@ -115,6 +117,13 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
         return () -> responseBytes.addAndGet(-unsent.getAndSet(0));
     }
 
+    /**
+     * Counts as state what only a start needs, so that the broker can start with what it admits.
+     */
+    public void reserveForRecovery(LongSupplier bytes) {
+        recoveryBytes = bytes;
+    }
+
     /** Returns why new state is refused, or null if it is admitted. */
     public @Nullable String pressure() {
         return state.isFull() ? "new state is refused: " + state.usage() : null;
@@ -148,7 +157,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     }
 
     private void sample() {
-        state.sample();
+        state.sample(recoveryBytes.getAsLong());
         pools.forEach(TransitPool::reportStalls);
     }
 

@@ -68,19 +68,23 @@ final class HeapBudget {
         return new Refusal(Reason.QUOTA_EXCEEDED, "no memory for " + what + ": " + usage());
     }
 
-    /** Measures the heap. Called periodically, by one thread at a time. */
-    void sample() {
-        long occupied = heap.occupiedBytes();
+    /**
+     * Measures the heap. Called periodically, by one thread at a time.
+     *
+     * @param reservedBytes counted as if they were live
+     */
+    void sample(long reservedBytes) {
+        long occupied = heap.occupiedBytes() + reservedBytes;
         if (occupied < limitBytes) {
-            update(occupied); // An upper bound is enough, and there may have been no collection
-            // yet.
+            // An upper bound is enough, and there may have been no collection yet.
+            update(occupied);
         } else if ((!full && asked && occupied >= urgentBytes) || isCollectionDue()) {
             long startNanos = clock.nanoTime();
             heap.collect();
             collectedAtNanos = clock.nanoTime();
             pauseNanos = collectedAtNanos - startNanos;
             asked = false;
-            update(heap.liveBytes());
+            update(heap.liveBytes() + reservedBytes);
         }
     }
 

@@ -51,6 +51,15 @@ final class BrokerMemoryTest {
     }
 
     @Test
+    void whatAStartNeedsCountsAsState() {
+        heap.live = 30 * MB;
+        memory.reserveForRecovery(() -> 51 * MB);
+        askFor(1);
+
+        assertThat(memory.pressure()).contains("81 MB");
+    }
+
+    @Test
     void stateIsRefusedAtTheLimitAndAdmittedAfterDeletions() {
         heap.live = 81 * MB;
         askFor(1);

@@ -490,6 +490,7 @@ final class BrokerLifecycle implements AutoCloseable {
         DeliveryServices services = logged.with(held);
         ConnectorRuntime connectors = openConnectors(positions, transactions);
         var queues = opened(new QueueRegistry(services, metrics.kernel()), QueueRegistry::close);
+        memory.reserveForRecovery(queues::recoveryBytes);
         var ofPlugins = new PluginTransactions(services, positions, transactions);
         SessionRegistry sessions =
                 openSessions(services, queues, () -> ofPlugins.start(positionsRead, queues));

@@ -204,7 +204,6 @@ final class LogReader {
             }
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             // Also without direct memory: a read that never completes would keep its turn.
-
             bytes.release();
             String name = "topic '" + partition.topic().name() + "' partition " + partition.index();
             LOG.warn("{} cannot be read", name, e);

@@ -22,6 +22,12 @@ import java.util.function.Predicate;
  * the time: such a partition rests, as a row here without a {@link Backlog}. Used on the lane.
  */
 final class Backlogs {
+    /** The heap that an entry of {@link StoredQueue#places} takes. */
+    private static final int STORED_PLACE_BYTES = 96;
+
+    /** The stored places of a queue up to this number take no more than the running queue. */
+    private static final int COVERED_PLACES = 8;
+
     private final QueueReader queue;
     private Map<PartitionKey, Backlog> busy = Collections.emptyMap();
 
@@ -106,8 +112,28 @@ final class Backlogs {
 
     private void rest(List<IdlePartition> rows) {
         if (!rows.equals(resting)) {
+            if (!queue.ended()) {
+                queue.counters().recoveryBytes.add(recoveryBytes(rows) - recoveryBytes(resting));
+            }
             resting = queue.lane().shared(List.copyOf(rows));
         }
+    }
+
+    private long recoveryBytes(List<IdlePartition> rows) {
+        return queue.notes().durable()
+                ? (long) STORED_PLACE_BYTES * Math.max(0, rows.size() - COVERED_PLACES)
+                : 0;
+    }
+
+    /** Called once, when the queue has ended. */
+    void end() {
+        busy.values().forEach(Backlog::end);
+        queue.counters().recoveryBytes.add(-recoveryBytes(resting));
+    }
+
+    /** Returns true if the queue still has to read older records of some partition. */
+    boolean anyBehind() {
+        return busy.values().stream().anyMatch(it -> it.progress().behind());
     }
 
     /** Wakes those that rest where their topic is gone. */

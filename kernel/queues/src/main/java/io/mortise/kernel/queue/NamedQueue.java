@@ -22,12 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /** A queue as others see it: passes what is asked on to its lane. Any thread. */
 public sealed class NamedQueue implements Queue permits SourcedQueue {
+    private static final long FIRST_CHECK_NANOS = 10_000_000L;
+    private static final long LAST_CHECK_NANOS = 4_000_000_000L;
+
     private final QueueReader reader;
 
     NamedQueue(QueueReader reader) {
@@ -48,6 +52,24 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
 
     void resume(StoredQueue stored) {
         reader.lane().execute(() -> reader.resume(stored));
+    }
+
+    /**
+     * Completes when the resumed queue has caught up and freed its readers, or after about 10 s.
+     */
+    CompletableFuture<Void> caughtUp() {
+        var done = new CompletableFuture<Void>();
+        reader.lane().execute(() -> checkCaughtUp(FIRST_CHECK_NANOS, done));
+        return done;
+    }
+
+    private void checkCaughtUp(long pauseNanos, CompletableFuture<Void> done) {
+        if (reader.backlogs().anyBehind() && pauseNanos <= LAST_CHECK_NANOS) {
+            reader.lane().later(() -> checkCaughtUp(pauseNanos + pauseNanos / 2, done), pauseNanos);
+        } else {
+            reader.rest();
+            done.complete(null);
+        }
     }
 
     /** The log of its state was read again, and may lack what was noted last. */

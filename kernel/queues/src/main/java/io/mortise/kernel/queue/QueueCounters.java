@@ -29,6 +29,9 @@ final class QueueCounters implements AutoCloseable {
     /** Messages that were gone from their topics before a consumer got them. */
     final Counter overtaken;
 
+    /** See {@link QueueRegistry#recoveryBytes}. */
+    final LongAdder recoveryBytes = new LongAdder();
+
     private final Map<DeathReason, Counter> dead = new EnumMap<>(DeathReason.class);
     private final LongAdder readyNow = new LongAdder();
     private final LongAdder delayedNow = new LongAdder();

@@ -553,6 +553,6 @@ final class QueueReader implements CatchUpReader.Taker {
         }
         filters.end();
         lane.delivery().leave(this);
-        backlogs.busy().forEach(Backlog::end);
+        backlogs.end();
     }
 }

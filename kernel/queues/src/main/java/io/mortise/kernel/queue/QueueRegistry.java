@@ -25,9 +25,11 @@ import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +51,9 @@ public final class QueueRegistry implements Queues, AutoCloseable {
 
     /** Queues of a tenant are spread over so many lanes. */
     private static final int LANES = 4;
+
+    /** The partitions of all queues that are resumed together. */
+    private static final int RESUMED_PLACES = 8_192;
 
     private static final long TIDY_NANOS = 10_000_000_000L;
     private static final long CLOSE_SECONDS = 5;
@@ -93,14 +98,20 @@ public final class QueueRegistry implements Queues, AutoCloseable {
         Map<String, List<QueuedMessage>> byQueue =
                 acknowledged.stream().collect(Collectors.groupingBy(QueuedMessage::queue));
         events.live(this::noteAgain);
+        SequencedMap<String, StoredQueue> stored = new LinkedHashMap<>();
         for (StateLog.Shard<QueueRecord> shard : log.shards()) {
             log.each(
                     shard,
-                    (key, record) ->
-                            resume(key, record.take(), byQueue.getOrDefault(key, List.of())));
+                    (key, record) -> {
+                        StoredQueue queue = record.take();
+                        if (queue != null) {
+                            byQueue.getOrDefault(key, List.of()).forEach(queue::acknowledge);
+                            stored.put(key, queue);
+                        }
+                    });
         }
         log.onReload(shard -> {}, this::noteAgain);
-        return resumed()
+        return resume(stored)
                 .thenCompose(_ -> noted(byQueue.keySet()))
                 .thenRun(
                         () -> {
@@ -129,14 +140,38 @@ public final class QueueRegistry implements Queues, AutoCloseable {
         return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
     }
 
-    private void resume(
-            String key, @Nullable StoredQueue stored, List<QueuedMessage> acknowledged) {
-        if (stored != null) {
-            acknowledged.forEach(stored::acknowledge);
-            NamedQueue made = make(key, stored.spec, stored.source);
-            queues.put(key, made);
+    /**
+     * Resumes a few queues at a time, because each needs a reader for every partition in which it
+     * is behind.
+     */
+    private CompletionStage<Void> resume(SequencedMap<String, StoredQueue> remaining) {
+        List<NamedQueue> batch = new ArrayList<>();
+        int places = 0;
+        while (!remaining.isEmpty() && places < RESUMED_PLACES) {
+            Map.Entry<String, StoredQueue> next = remaining.pollFirstEntry();
+            StoredQueue stored = next.getValue();
+            places += stored.places.size();
+            NamedQueue made = make(next.getKey(), stored.spec, stored.source);
+            queues.put(next.getKey(), made);
             made.resume(stored);
+            batch.add(made);
         }
+        if (remaining.isEmpty()) {
+            return resumed();
+        }
+        return CompletableFuture.allOf(
+                        batch.stream()
+                                .map(NamedQueue::caughtUp)
+                                .toArray(CompletableFuture<?>[]::new))
+                .thenComposeAsync(_ -> resume(remaining), services.scheduler()::execute);
+    }
+
+    /**
+     * Returns the heap that a start needs beyond what the running queues take. These share their
+     * lists of idle partitions, while a stored queue has an offset for each.
+     */
+    public long recoveryBytes() {
+        return counters.recoveryBytes.sum();
     }
 
     private void noteAgain(String key) {

@@ -65,6 +65,29 @@ class QueueStateTest {
     }
 
     @Test
+    void wildcardQueuesReserveMemoryForAStartAndAreResumedInBatches() {
+        var world = new QueueWorld();
+        world.topics.add("a", 508);
+        int queues = 40;
+        for (int i = 0; i < queues; i++) {
+            world.declare("q" + i, "+/" + i);
+        }
+        world.run(11_000);
+        assertThat(world.registry.recoveryBytes()).isEqualTo(queues * 500 * 96);
+        for (int i = 0; i < queues; i++) {
+            world.published("a/" + i, "m");
+        }
+
+        world.crash();
+
+        for (int i = 0; i < queues; i++) {
+            assertThat(world.counts(world.find("q" + i)).ready()).isOne();
+            world.await(world.find("q" + i).delete(false, false, world.loop));
+        }
+        assertThat(world.registry.recoveryBytes()).isZero();
+    }
+
+    @Test
     void manyQueuesShareOnePassOverTheLogAtAStart() {
         var world = new QueueWorld();
         world.minIndexedRecords = 1_024;

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,14 +34,17 @@ import java.util.Set;
 final class QueueFilters {
     private final QueueReader queue;
 
-    /** In the order in which they were added. */
-    private volatile List<Held> filters = List.of();
+    /**
+     * In the order in which they were added. Immutable while there is only one, to save heap.
+     * Changed under this object's lock, for {@link #list}.
+     */
+    private Map<QueueFilter, Held> filters = Map.of();
 
     /** Filters that do not hold yet for all that their feeds will offer. */
     private Map<Held, ProgressBarrier> young = Map.of();
 
-    /** Whether any has a selector. */
-    private boolean selects;
+    /** The number of filters that have a selector. */
+    private int selectors;
 
     /** One of them. */
     private record Held(Bound bound, @Nullable CompiledSelector selector) {
@@ -62,13 +66,16 @@ final class QueueFilters {
     }
 
     /** The filters now. Any thread. */
-    List<QueueFilter> list() {
-        return filters.stream().map(Held::filter).toList();
+    synchronized List<QueueFilter> list() {
+        return List.copyOf(filters.keySet());
     }
 
     /** Those that hold for whatever comes: others are noted once they do. */
     List<String> grownTexts() {
-        return filters.stream().filter(it -> !young.containsKey(it)).map(Held::text).toList();
+        return filters.values().stream()
+                .filter(it -> !young.containsKey(it))
+                .map(Held::text)
+                .toList();
     }
 
     private DeliveryLoop delivery() {
@@ -77,9 +84,7 @@ final class QueueFilters {
 
     /** Those that an earlier process had. */
     void resume(Collection<String> stored) {
-        List<Held> all = new ArrayList<>();
-        stored.forEach(it -> all.add(hold(FilterTexts.read(it))));
-        set(all);
+        stored.stream().map(FilterTexts::read).forEach(filter -> put(filter, hold(filter)));
     }
 
     /** Those of a new queue; {@code then} runs when they hold for whatever comes. */
@@ -103,30 +108,35 @@ final class QueueFilters {
                 selector == null ? null : new CompiledSelector(selector));
     }
 
-    private void set(List<Held> all) {
-        filters = List.copyOf(all);
-        selects = all.stream().anyMatch(it -> it.selector != null);
+    private synchronized void put(QueueFilter filter, Held held) {
+        if (filters.isEmpty()) {
+            filters = Map.of(filter, held);
+        } else {
+            mutableFilters().put(filter, held);
+        }
+        selectors += held.selector == null ? 0 : 1;
     }
 
-    private @Nullable Held find(QueueFilter filter) {
-        for (Held each : filters) {
-            if (each.addresses().equals(filter.addresses()) && each.filter().equals(filter)) {
-                return each;
-            }
-        }
-        return null;
+    private synchronized void drop(Held held) {
+        mutableFilters().remove(held.filter());
+        selectors -= held.selector == null ? 0 : 1;
+    }
+
+    private Map<QueueFilter, Held> mutableFilters() {
+        filters = filters instanceof LinkedHashMap ? filters : new LinkedHashMap<>(filters);
+        return filters;
     }
 
     /** Feeds of topics that may hold what any filter matches. */
     Set<Feed> feeds() {
         Set<Feed> found = new LinkedHashSet<>();
-        filters.forEach(each -> delivery().feeds().addMatching(each.addresses(), found));
+        filters.values().forEach(each -> delivery().feeds().addMatching(each.addresses(), found));
         return found;
     }
 
     /** Whether records of a topic may match. */
     boolean mayMatchIn(Topic topic) {
-        for (Held each : filters) {
+        for (Held each : filters.values()) {
             if (Feeds.mayHold(topic, each.addresses())) {
                 return true;
             }
@@ -136,7 +146,7 @@ final class QueueFilters {
 
     /** See {@link io.mortise.spi.queue.Queue#addFilter}. */
     void add(QueueFilter filter, QueueNotes.Confirmation then) {
-        Held known = find(filter);
+        Held known = filters.get(filter);
         ProgressBarrier growing = known == null ? null : young.get(known);
         if (growing != null) {
             growing.then(() -> queue.notes().whenDurable(then));
@@ -162,9 +172,7 @@ final class QueueFilters {
     private Held add(QueueFilter filter, ProgressBarrier look) {
         Held added = hold(filter);
         delivery().feeds().absent(filter.addresses(), this::beginWhenLed);
-        List<Held> more = new ArrayList<>(filters);
-        more.add(added);
-        set(more);
+        put(filter, added);
         Set<Feed> feeds = new LinkedHashSet<>();
         delivery().feeds().addMatching(filter.addresses(), feeds);
         for (Feed feed : feeds) {
@@ -191,14 +199,12 @@ final class QueueFilters {
     void remove(QueueFilter filter, QueueNotes.Confirmation then) {
         queue.upToDate(
                 () -> {
-                    Held held = find(filter);
+                    Held held = filters.get(filter);
                     if (held == null) {
                         queue.notes().whenDurable(then);
                         return;
                     }
-                    List<Held> rest = new ArrayList<>(filters);
-                    rest.remove(held);
-                    set(rest);
+                    drop(held);
                     delivery().unsubscribe(held.bound);
                     queue.notes()
                             .note(
@@ -215,11 +221,11 @@ final class QueueFilters {
 
     /** Whether a filter matches, with its selector, that was there when it was published. */
     boolean own(Backlog backlog, RecordView record) {
-        if (young.isEmpty() && !selects) {
+        if (young.isEmpty() && selectors == 0) {
             return true;
         }
         String address = record.address().toString();
-        for (Held each : filters) {
+        for (Held each : filters.values()) {
             ProgressBarrier growing = young.get(each);
             boolean holds = growing == null || record.visibleAt() >= growing.until(backlog);
             if (holds
@@ -233,7 +239,9 @@ final class QueueFilters {
 
     /** Nothing is told any more. */
     void end() {
-        filters.forEach(each -> delivery().unsubscribe(each.bound));
-        filters = List.of();
+        filters.values().forEach(each -> delivery().unsubscribe(each.bound));
+        synchronized (this) {
+            filters = Map.of();
+        }
     }
 }

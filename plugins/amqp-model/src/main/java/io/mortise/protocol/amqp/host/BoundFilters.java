@@ -17,7 +17,9 @@ import io.mortise.spi.queue.QueueFilter;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -65,15 +67,17 @@ final class BoundFilters {
         return !queue.isStream() && binding.isFilter(source.matching());
     }
 
-    /** Adds the filter of a binding if the broker ended before it was safe. */
-    void complete(Binding binding, DeclaredQueue queue, Executor executor) {
-        Exchange source = table.exchange(binding.source());
-        if (source == null || !filters(source, binding, queue)) {
-            return;
-        }
-        AddressFilter filter = Addresses.filter(source, binding.routingKey());
-        if (!queue.queue().filters().contains(new QueueFilter(filter))) {
-            add(binding, queue, executor);
+    /** Adds those filters of a queue's bindings that were not durable yet when the broker ended. */
+    void complete(DeclaredQueue queue, Executor executor) {
+        Set<QueueFilter> existing = new HashSet<>(queue.queue().filters());
+        for (Binding binding : table.bindingsTo(queue.name())) {
+            Exchange source = table.exchange(binding.source());
+            if (source != null
+                    && filters(source, binding, queue)
+                    && !existing.contains(
+                            new QueueFilter(Addresses.filter(source, binding.routingKey())))) {
+                add(binding, queue, executor);
+            }
         }
     }
 

@@ -248,8 +248,7 @@ public final class VirtualHost {
         for (Queue found : queues.all(tenant)) {
             DeclaredQueue queue = queue(DeclaredQueue.clientsName(found.spec().name()));
             if (queue != null) {
-                table.bindingsTo(queue.name())
-                        .forEach(binding -> filters.complete(binding, queue, executor));
+                filters.complete(queue, executor);
             }
         }
     }

@@ -298,7 +298,9 @@ final class BrokerLifecycle implements AutoCloseable {
                         scheduler,
                         id -> config.read().plugin(id),
                         listeners::hold,
-                        LifecycleLimits.DEFAULT);
+                        importsDefinitions()
+                                ? LifecycleLimits.DEFAULT.withTimeForRecovery()
+                                : LifecycleLimits.DEFAULT);
         if (options.bundles() == null) {
             host.addClassPath(BrokerLifecycle.class.getClassLoader(), options.classPathPlugins());
         }
@@ -321,6 +323,10 @@ final class BrokerLifecycle implements AutoCloseable {
                                     + " holds no storage plugin, and none was installed: name"
                                     + " another with --plugins");
         }
+    }
+
+    private boolean importsDefinitions() {
+        return options.config().plugin("protocol-amqp").settings().containsKey("definitionsFile");
     }
 
     private BrokerMemory openMemory() {
@@ -631,11 +637,12 @@ final class BrokerLifecycle implements AutoCloseable {
                         metrics::text);
         router.mount(requests);
         var rules = new AccessRules(metadata);
-        boolean definitions =
-                options.config().plugin("protocol-amqp").settings().containsKey("definitionsFile");
         var warnings =
                 new UsersFileWarnings(
-                        config::users, options.config().usersFileMode(), rules, definitions);
+                        config::users,
+                        options.config().usersFileMode(),
+                        rules,
+                        importsDefinitions());
         SecurityRoutes.add(router, new MetadataUsers(metadata), rules, opened(security), warnings);
         ConnectorRoutes.add(router, connectors);
         ConnectorPluginRoutes.add(router, connectors.catalog());

@@ -4,7 +4,7 @@
  * The kernel's sockets: listeners, accepted connections and their bounds, TLS, WebSocket, the PROXY
  * protocol, and the event loops of each run of a plugin.
  *
- * <p>Imports no other package of the kernel.
+ * <p>Imports {@code runtime}.
  *
  * <ul>
  *   <li>A client that has not logged in holds at most 1 KB of buffers beside those of a handshake,

@@ -24,6 +24,11 @@ public record LifecycleLimits(long drain, long call, long storageCall) {
         return new LifecycleLimits(0, call, storageCall);
     }
 
+    /** For plugins that wait for the broker's recovery while they start. */
+    public LifecycleLimits withTimeForRecovery() {
+        return new LifecycleLimits(drain, storageCall, storageCall);
+    }
+
     long call(PluginKind kind) {
         return kind == PluginKind.STORAGE ? storageCall : call;
     }

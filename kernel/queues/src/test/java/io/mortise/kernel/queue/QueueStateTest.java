@@ -73,7 +73,7 @@ class QueueStateTest {
             world.declare("q" + i, "+/" + i);
         }
         world.run(11_000);
-        assertThat(world.registry.recoveryBytes()).isEqualTo(queues * 500 * 96);
+        assertThat(world.registry.recoveryBytes()).isEqualTo(queues * 500L * 96);
         for (int i = 0; i < queues; i++) {
             world.published("a/" + i, "m");
         }

@@ -5,15 +5,18 @@ package io.mortise.kernel.session;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.routing.FilterText;
 import io.mortise.spi.broker.Subscription;
 import io.netty.buffer.ByteBuf;
 
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Where the filters begin that were added while their session had older records to read. A session
@@ -21,7 +24,18 @@ import java.util.Map;
  * before a subscription. Guarded by its owner.
  */
 final class FilterStarts {
+    private static final int MAX_REPLACED = 64;
+
+    /** Written in place of the number of offsets, after the replaced filters. */
+    private static final int REPLACED = -1;
+
     private final Map<String, Start> byFilter = new HashMap<>();
+
+    /**
+     * Filters that were removed after newer ones were added. Their backlog still reaches a newer
+     * filter that matches it.
+     */
+    private final Set<String> replaced = HashSet.newHashSet(0);
 
     /** The high watermarks at one request, shared by its filters. Compared by identity. */
     private static final class Start {
@@ -49,23 +63,45 @@ final class FilterStarts {
     void add(Collection<String> filters, Map<PartitionKey, Long> offsets) {
         Start start = new Start(offsets);
         filters.forEach(filter -> byFilter.put(filter, start));
+        filters.forEach(replaced::remove);
     }
 
     void addAll(FilterStarts others) {
         byFilter.putAll(others.byFilter);
+        others.byFilter.keySet().forEach(replaced::remove);
+        replaced.addAll(others.replaced);
     }
 
     void remove(String filter) {
-        byFilter.remove(filter);
+        boolean hasOthers = byFilter.size() > (byFilter.containsKey(filter) ? 1 : 0);
+        if (hasOthers && replaced.size() < MAX_REPLACED) {
+            replaced.add(filter);
+        } else {
+            byFilter.remove(filter);
+        }
     }
 
     void clear() {
         byFilter.clear();
+        replaced.clear();
     }
 
-    /** Returns false if the record became visible before the subscription was made. */
+    /**
+     * Returns false if the record is older than the subscription, and no replaced filter matched
+     * it.
+     */
     boolean includes(Subscription subscription, PartitionKey partition, RecordView record) {
-        Start start = byFilter.get(subscription.filter().text());
+        return hasBegun(subscription.filter().text(), partition, record)
+                || replaced.stream()
+                        .anyMatch(
+                                filter ->
+                                        hasBegun(filter, partition, record)
+                                                && FilterText.matches(
+                                                        filter, record.address().toString()));
+    }
+
+    private boolean hasBegun(String filter, PartitionKey partition, RecordView record) {
+        Start start = byFilter.get(filter);
         return start == null || record.visibleAt() >= start.offsets.getOrDefault(partition, 0L);
     }
 
@@ -84,13 +120,21 @@ final class FilterStarts {
                         byStart.computeIfAbsent(start, _ -> new ArrayList<>()).add(filter));
         byStart.forEach(
                 (start, filters) -> {
-                    out.writeInt(filters.size());
-                    filters.forEach(filter -> SessionFields.writeText(out, filter));
+                    writeFilters(out, filters);
                     out.writeInt(start.offsets.size());
                     start.offsets.forEach(
                             (partition, offset) ->
                                     SessionFields.writePartition(out, partition).writeLong(offset));
                 });
+        if (!replaced.isEmpty()) {
+            writeFilters(out, replaced);
+            out.writeInt(REPLACED);
+        }
+    }
+
+    private static void writeFilters(ByteBuf out, Collection<String> filters) {
+        out.writeInt(filters.size());
+        filters.forEach(filter -> SessionFields.writeText(out, filter));
     }
 
     /** Adds the starts in the rest of a buffer. */
@@ -100,8 +144,13 @@ final class FilterStarts {
             for (int i = in.readInt(); i > 0; i--) {
                 filters.add(SessionFields.readText(in));
             }
+            int count = in.readInt();
+            if (count == REPLACED) {
+                replaced.addAll(filters);
+                return;
+            }
             Map<PartitionKey, Long> offsets = new HashMap<>();
-            for (int i = in.readInt(); i > 0; i--) {
+            for (int i = count; i > 0; i--) {
                 offsets.put(SessionFields.readPartition(in), in.readLong());
             }
             add(filters, offsets);

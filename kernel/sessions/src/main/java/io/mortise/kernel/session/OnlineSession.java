@@ -424,6 +424,7 @@ final class OnlineSession
 
     private void catchUp() {
         boolean more = places.step();
+        saver.checkIdle();
         if (!keepsPosition() && places.allLive()) {
             filterStarts().clear();
         }

@@ -41,6 +41,7 @@ final class PositionSaver {
     private final PositionTables tables;
     private final Clock clock;
     private long savedAtNanos;
+    private boolean savesWhenIdle;
 
     /**
      * The partitions in which a message may have matched after the saved position. Null if that is
@@ -76,7 +77,25 @@ final class PositionSaver {
         matched = null;
     }
 
+    /**
+     * What a session stores during a search of many partitions is large, so it is replaced
+     * afterwards.
+     */
+    void saveAgainAfterSearch() {
+        savesWhenIdle |=
+                journal.kept() && places.partitionsBehind() > ResumeThrottle.FREE_PARTITIONS;
+    }
+
+    /** Called when the session may have nothing left to read or in flight. */
+    void checkIdle() {
+        if (savesWhenIdle && places.allLive() && session.inFlight().size() == 0) {
+            savesWhenIdle = false;
+            save(true);
+        }
+    }
+
     void acknowledged() {
+        checkIdle();
         if (journal.kept() && clock.nanoTime() - savedAtNanos > EVERY_NANOS && !repeatsSearch()) {
             savedAtNanos = clock.nanoTime();
             save(false);
@@ -87,6 +106,7 @@ final class PositionSaver {
      * @param lasting whether the positions may well stay as they are saved now
      */
     void save(boolean lasting) {
+        saveAgainAfterSearch();
         Map<PartitionKey, LogPosition> limits = new HashMap<>();
         InFlight inFlight = session.inFlight();
         inFlight.each(

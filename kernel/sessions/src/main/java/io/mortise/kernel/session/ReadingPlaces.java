@@ -209,7 +209,7 @@ final class ReadingPlaces {
                                 : position(feed);
                 long end = feed.partition().highWatermark();
                 if (earliest.offset() < end) {
-                    ends.put(partition, end);
+                    ends.put(feed.key(), end);
                 }
             }
         }

@@ -127,6 +127,7 @@ final class Subscribing {
             starts.add(added.stream().map(AddressFilter::text).toList(), offsets);
             session.filterStarts().addAll(starts);
             journal.note(SessionEvents.filtersStart(starts));
+            saver.saveAgainAfterSearch();
         }
     }
 
@@ -284,10 +285,10 @@ final class Subscribing {
             boolean there = filter.shared() ? shared.leave(filter) : subscriptions.remove(filter);
             existed.add(there);
             noted.remove(filter);
-            session.filterStarts().remove(filter.text());
             retained.unsubscribed(filter);
             if (there) {
                 removed.add(filter);
+                session.filterStarts().remove(filter.text());
             }
         }
         Confirmations all =

@@ -84,6 +84,21 @@ class FilterStartsTest {
         assertThat(returned.payloads()).containsExactly("new");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFilterInheritsTheBacklogOfOneThatItReplaces(boolean returning) {
+        Client client = subscribeWhileBehind(connect(true));
+        client.subscribe("t/+", qos);
+        client.unsubscribe(first);
+        if (returning) {
+            client.close(End.NORMAL);
+            client = connect(true);
+        }
+        client.full = false;
+        client.session().resume();
+        assertBacklogAndNew(client);
+    }
+
     private Client connect(boolean persistent) {
         return world.connected("s", false, persistent ? 3600 : 0, 5);
     }

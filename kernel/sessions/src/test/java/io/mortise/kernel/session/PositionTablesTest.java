@@ -131,6 +131,21 @@ class PositionTablesTest {
     }
 
     @Test
+    void aFilterAddedDuringTheSearchLeavesNothingStoredAfterIt() {
+        World world = world(1);
+        sleep(world, "a");
+        publishEverywhere(world, "other");
+        world.run(2 * PositionTables.RENEW_MILLIS);
+        sleep(world, "renews");
+
+        world.connected("a", false, FOR_EVER, 1).subscribe("+/b", 1);
+        world.run(1_000);
+        boolean noStarts = world.registry.log().with("default/a", it -> it.filterStarts.isEmpty());
+        assertThat(noStarts).isTrue();
+        assertThat(explicitPositions(world, "a")).isZero();
+    }
+
+    @Test
     void withLowMemoryOnlyNewSessionsAndSubscriptionsAreRefused() {
         World world = world(1);
         sleep(world, "a");

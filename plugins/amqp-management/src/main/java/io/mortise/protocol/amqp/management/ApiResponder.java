@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +19,7 @@ import java.util.regex.Pattern;
 /** Everything below {@code /api}, for those who log in. */
 final class ApiResponder implements Responder {
     private static final String ROOT = "/api/";
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
     private static final Set<String> PAGES = Set.of("/", "/index.html");
     private static final Pattern MESSAGES =
             Pattern.compile("/api/(exchanges/.*/publish|queues/.*/get)/?");
@@ -48,7 +50,21 @@ final class ApiResponder implements Responder {
         }
         Caller caller =
                 logins.login(request.headers().get(HttpHeaderNames.AUTHORIZATION), remote, loop);
+        requireRecovery();
         return body -> answer(request, uri, path, caller, body);
+    }
+
+    /** An earlier list or export would silently lack queues. */
+    private void requireRecovery() {
+        try {
+            if (inside.hosts().awaitRecovery(RECOVERY_TIMEOUT)) {
+                return;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        throw new ApiException(
+                503, "service_unavailable", "the broker is still recovering its queues");
     }
 
     private Answer answer(

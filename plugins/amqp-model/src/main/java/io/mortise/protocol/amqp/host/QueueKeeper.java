@@ -22,12 +22,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +49,7 @@ final class QueueKeeper implements LanePublisher.Events {
     private final DeadLetters deadLetters;
     private final QueueExpiry expiry;
     private final ProtocolContext context;
+    private final CountDownLatch recovered = new CountDownLatch(1);
 
     /** Most queues are declared like the one before: they have them in common. */
     private volatile QueueSettings last = QueueSettings.of(FieldTable.EMPTY, Map.of());
@@ -81,7 +84,13 @@ final class QueueKeeper implements LanePublisher.Events {
     @Override
     public void opened() {
         host.adoptQueues(publisher.lane());
+        recovered.countDown();
         host.queues().forEach(deadLetters::look);
+    }
+
+    /** Returns false if the virtual host does not know all its stored queues within the time. */
+    boolean awaitRecovery(Duration timeout) throws InterruptedException {
+        return recovered.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override

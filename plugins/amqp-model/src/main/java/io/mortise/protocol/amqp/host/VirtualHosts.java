@@ -18,6 +18,7 @@ import io.mortise.spi.security.Security;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class VirtualHosts implements AutoCloseable {
     private final Registration changes;
     private final Registration topics;
     private volatile boolean started;
+    private volatile boolean recovered;
 
     /** Knows everything that was declared when it returns, and follows from then on. */
     public VirtualHosts(ProtocolContext context, Traffic traffic) {
@@ -73,6 +75,22 @@ public final class VirtualHosts implements AutoCloseable {
     /** Returns the virtual host of a tenant if it is declared or in use, otherwise null. */
     @Nullable VirtualHost find(TenantId tenant) {
         return exists(tenant) ? of(tenant) : hosts.get(tenant);
+    }
+
+    /**
+     * Blocks until all virtual hosts know their stored queues; false if one takes longer than the
+     * timeout.
+     */
+    public boolean awaitRecovery(Duration timeout) throws InterruptedException {
+        if (!recovered) {
+            for (TenantId tenant : all()) {
+                if (!of(tenant).keeper().awaitRecovery(timeout)) {
+                    return false;
+                }
+            }
+            recovered = true;
+        }
+        return true;
     }
 
     /** What is kept for all of them together. */

@@ -24,13 +24,16 @@ import java.util.PriorityQueue;
 final class PackedStates {
     private static final int MIN_CAPACITY = 16;
 
-    // Layout of an entry: these three fields, then the key, then the state.
-    private static final int HASH = 0;
-    private static final int DEADLINE = 4;
-    private static final int KEY_LENGTH = 12;
-    private static final int KEY = 16;
+    // Layout of an entry: these two fields, then the key, then the state.
+    private static final int DEADLINE = 0;
+    private static final int KEY_LENGTH = 8;
+    private static final int KEY = 12;
 
     private byte[] @Nullable [] slots = new byte[MIN_CAPACITY][];
+
+    /** The hash of each slot's key, so that probing and resizing need not touch the entries. */
+    private int[] hashes = new int[MIN_CAPACITY];
+
     private int size;
 
     /** No entry has an earlier deadline. */
@@ -45,13 +48,13 @@ final class PackedStates {
         byte[] name = key.getBytes(UTF_8);
         byte[] entry = new byte[KEY + name.length + state.readableBytes()];
         ByteBuffer out = ByteBuffer.wrap(entry);
-        out.putInt(hash(name)).putLong(deadlineMillis).putInt(name.length).put(name);
+        out.putLong(deadlineMillis).putInt(name.length).put(name);
         state.getBytes(state.readerIndex(), out);
         size++;
         if (size > slots.length / 4 * 3) {
             resize(slots.length * 2);
         }
-        insert(entry);
+        insert(entry, hash(name));
         earliestDeadlineMillis = Math.min(earliestDeadlineMillis, deadlineMillis);
     }
 
@@ -78,6 +81,7 @@ final class PackedStates {
 
     void clear() {
         slots = new byte[MIN_CAPACITY][];
+        hashes = new int[MIN_CAPACITY];
         size = 0;
     }
 
@@ -133,10 +137,6 @@ final class PackedStates {
         return Murmur2.hash(key, 0, key.length) >>> Integer.numberOfTrailingZeros(StateLog.SHARDS);
     }
 
-    private int firstSlot(byte[] entry) {
-        return wrap(ByteBuffer.wrap(entry).getInt(HASH));
-    }
-
     private int wrap(int slot) {
         return slot & (slots.length - 1);
     }
@@ -147,28 +147,33 @@ final class PackedStates {
             return 0;
         }
         byte[] name = key.getBytes(UTF_8);
-        for (int slot = wrap(hash(name)); ; slot = wrap(slot + 1)) {
+        int hash = hash(name);
+        for (int slot = wrap(hash); ; slot = wrap(slot + 1)) {
             byte[] entry = slots[slot];
-            if (entry == null || Arrays.equals(entry, KEY, keyEnd(entry), name, 0, name.length)) {
+            if (entry == null
+                    || (hashes[slot] == hash
+                            && Arrays.equals(entry, KEY, keyEnd(entry), name, 0, name.length))) {
                 return slot;
             }
         }
     }
 
-    private void insert(byte[] entry) {
-        int slot = firstSlot(entry);
+    private void insert(byte[] entry, int hash) {
+        int slot = wrap(hash);
         while (slots[slot] != null) {
             slot = wrap(slot + 1);
         }
         slots[slot] = entry;
+        hashes[slot] = hash;
     }
 
     /** Empties a slot, and moves up the entries that could no longer be found behind the gap. */
     private void vacate(int slot) {
         int gap = slot;
         for (int next = wrap(gap + 1); slots[next] != null; next = wrap(next + 1)) {
-            if (wrap(next - firstSlot(slots[next])) >= wrap(next - gap)) {
+            if (wrap(next - hashes[next]) >= wrap(next - gap)) {
                 slots[gap] = slots[next];
+                hashes[gap] = hashes[next];
                 gap = next;
             }
         }
@@ -176,8 +181,14 @@ final class PackedStates {
     }
 
     private void resize(int capacity) {
-        List<byte[]> entries = entries();
+        byte[] @Nullable [] oldSlots = slots;
+        int[] oldHashes = hashes;
         slots = new byte[capacity][];
-        entries.forEach(this::insert);
+        hashes = new int[capacity];
+        for (int i = 0; i < oldSlots.length; i++) {
+            if (oldSlots[i] != null) {
+                insert(oldSlots[i], oldHashes[i]);
+            }
+        }
     }
 }

@@ -79,8 +79,9 @@ class BoundFiltersTest {
         bind("topic", "#.a");
         DeclaredQueue stream = queue(Map.of("x-queue-type", "stream"));
         Binding binding = new Binding("direct", true, "q", "a", FieldTable.EMPTY);
+        table.bind(binding, "/");
         filters.add(binding, stream, Runnable::run);
-        filters.complete(binding, stream, Runnable::run);
+        filters.complete(stream, Runnable::run);
         assertThat(stream.queue().filters()).isEmpty();
         assertThat(filters()).isEmpty();
         assertThat(topics.all(TENANT)).isEmpty();
@@ -102,8 +103,8 @@ class BoundFiltersTest {
     void whatAnEndOfTheBrokerCutShortIsDoneAtTheNextStart() {
         Binding binding = new Binding("direct", true, "q", "a", FieldTable.EMPTY);
         table.bind(binding, "/");
-        filters.complete(binding, queue, Runnable::run);
-        filters.complete(binding, queue, Runnable::run);
+        filters.complete(queue, Runnable::run);
+        filters.complete(queue, Runnable::run);
         assertThat(filters()).containsExactly("amq.exchange.direct/a");
     }
 }

@@ -169,6 +169,8 @@ final class Client implements Receiver {
                             (known, refusal) -> {
                                 if (connected() && refusal == null) {
                                     complete(one.id);
+                                } else if (connected()) {
+                                    close(Session.End.ABNORMAL); // as the MQTT plugin does
                                 }
                             });
         }

@@ -24,8 +24,8 @@ public final class FrameAssembler {
     }
 
     /**
-     * @param memory is told of incomplete frames; the caller releases it, and stops reading while
-     *     it waits
+     * @param memory reserves incomplete frames; the caller releases it, and stops reading while it
+     *     waits
      */
     public FrameAssembler(FrameReservation memory) {
         this.memory = memory;

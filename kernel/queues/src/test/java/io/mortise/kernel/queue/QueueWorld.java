@@ -64,7 +64,7 @@ final class QueueWorld {
     TestMetrics metrics = new TestMetrics();
     QueueRegistry registry;
 
-    /** How far a reader is behind before it builds postings, from the next start on. */
+    /** The lag in records at which a reader builds postings. Applies after the next restart. */
     int minIndexedRecords = 2;
 
     private Publisher publisher;

@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
 /** Answers requests, aside from event loops: it may block. */
 public interface Responder {
     /**
-     * Authenticates a request before its body is read; what it throws is told to the client.
+     * Authenticates a request before its body is read. An exception becomes an error response.
      *
      * @param loop of the client's connection
      */
@@ -18,7 +18,7 @@ public interface Responder {
     /** The work of an admitted request. */
     @FunctionalInterface
     interface Action {
-        /** Answers the request; what it throws is told to the client. */
+        /** Answers the request. An exception becomes an error response. */
         Answer answer(byte[] body);
     }
 }

@@ -36,7 +36,7 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     /**
      * @param maxFrameBytes a longer frame ends the connection
-     * @param memory is told of incomplete frames; the connection stops reading while it waits
+     * @param memory reserves incomplete frames; the connection stops reading while it waits
      * @param admitsLargeFrame asked while a large frame arrives; if it returns false, the
      *     connection has stopped reading or is closed
      */

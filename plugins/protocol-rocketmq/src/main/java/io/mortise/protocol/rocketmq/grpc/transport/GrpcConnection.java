@@ -89,7 +89,7 @@ public final class GrpcConnection {
             boolean begins = !memory.isActive();
             boolean small = reader.declaredBytes() <= MemoryBudget.SMALL_BYTES;
             if (begins && small && reservingCalls > 0) {
-                return; // it must neither wait nor be refused; MOST_WAITING_BYTES bounds it
+                return; // MOST_WAITING_BYTES bounds further small calls instead.
             } else if (begins && !small) {
                 streams.values().forEach(Stream::releaseSmall);
             }

@@ -3,6 +3,7 @@
 
 package io.mortise.simulation;
 
+import io.mortise.kernel.delivery.PublishSequence;
 import io.mortise.kernel.delivery.Publishing;
 import io.mortise.spi.Registration;
 import io.mortise.spi.security.Credentials;
@@ -17,6 +18,13 @@ import java.util.concurrent.Executor;
 
 /** Who publishes, where everybody may do everything. */
 final class Anybody implements Publishing, Security {
+    private final PublishSequence sequence = new PublishSequence();
+
+    @Override
+    public PublishSequence sequence() {
+        return sequence;
+    }
+
     @Override
     public Principal principal() {
         return Principal.ANONYMOUS;

@@ -66,5 +66,11 @@ public final class HeaderNames {
      */
     public static final String AMQP_KEYS = "m.k";
 
+    /**
+     * The name of a queue that was full and does not get the message although a filter matches it,
+     * UTF-8. Repeated for each such queue.
+     */
+    public static final String REFUSED_BY = "m.n";
+
     private HeaderNames() {}
 }

@@ -5,7 +5,7 @@
  * of the headers by which properties of other protocols travel.
  */
 @NullMarked
-@Version("1.0.0")
+@Version("1.1.0")
 @Export
 package io.mortise.spi.record;
 

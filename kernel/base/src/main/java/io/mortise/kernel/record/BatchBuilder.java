@@ -26,6 +26,7 @@ public final class BatchBuilder {
     private long baseTimestamp;
     private long maxTimestamp;
     private int attributes;
+    private int rank;
 
     /** Starts a batch at the writer index of {@code target}, which stays the caller's. */
     public void begin(ByteBuf target) {
@@ -38,8 +39,14 @@ public final class BatchBuilder {
         this.start = target.writerIndex();
         this.attributes = attributes;
         this.count = 0;
+        this.rank = 0;
         this.maxTimestamp = Long.MIN_VALUE;
         target.writeZero(BatchFormat.HEADER_BYTES);
+    }
+
+    /** Sets the {@linkplain OrderStamp rank} of the records that are appended from now on. */
+    public void rank(int rank) {
+        this.rank = rank;
     }
 
     /** How many records were appended since {@link #begin}. */
@@ -93,7 +100,7 @@ public final class BatchBuilder {
                         + Varint.sizeOfInt(headerCount)
                         + headers.readableBytes();
         Varint.writeInt(out, body);
-        out.writeByte(0);
+        out.writeByte(rank);
         Varint.writeLong(out, timestampDelta);
         Varint.writeInt(out, count);
         Varint.writeInt(out, keyLength);
@@ -152,6 +159,14 @@ public final class BatchBuilder {
         out.setInt(start + BatchFormat.CRC, BatchFormat.computeCrc(out, start, size));
         out = Unpooled.EMPTY_BUFFER;
         return size;
+    }
+
+    /**
+     * Finishes a batch that belongs to the round of an {@link OrderStamp}, and returns its size.
+     */
+    public int finishStamped(long stamp) {
+        return finish(
+                -1, OrderStamp.producerEpochField(stamp), OrderStamp.baseSequenceField(stamp));
     }
 
     private static int sizeOfBytes(int length) {

@@ -68,7 +68,7 @@ public final class BatchRewriter {
         int delta = cursor.offsetDelta();
         Varint.writeInt(
                 records, 1 + Varint.sizeOfLong(timestampDelta) + Varint.sizeOfInt(delta) + tail);
-        records.writeByte(0);
+        records.writeByte(cursor.attributes());
         Varint.writeLong(records, timestampDelta);
         Varint.writeInt(records, delta);
         records.writeBytes(bytes, tailFrom, tail);

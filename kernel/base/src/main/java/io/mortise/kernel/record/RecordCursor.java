@@ -18,6 +18,8 @@ public final class RecordCursor {
     private long baseOffset;
     private long baseTimestamp;
     private boolean logAppendTime;
+    private long batchStamp;
+    private long batchMaxTimestamp;
     private int position;
     private int limit;
     private int remaining;
@@ -25,6 +27,7 @@ public final class RecordCursor {
 
     private int recordStart;
     private int recordEnd;
+    private int attributesIndex;
     private int offsetDelta;
     private int keyFieldIndex;
     private long timestamp;
@@ -54,6 +57,8 @@ public final class RecordCursor {
                 logAppendTime
                         ? BatchFormat.maxTimestamp(batch, index)
                         : BatchFormat.baseTimestamp(batch, index);
+        this.batchStamp = OrderStamp.ofBatch(batch, index);
+        this.batchMaxTimestamp = BatchFormat.maxTimestamp(batch, index);
         this.remaining = BatchFormat.recordCount(batch, index);
         this.position = from;
         this.limit = Math.min(to, records.writerIndex());
@@ -111,7 +116,7 @@ public final class RecordCursor {
         if (position >= recordEnd) {
             return false;
         }
-        position++; // record attributes, unused
+        attributesIndex = position++;
         long timestampDelta = readLong(recordEnd);
         timestamp = logAppendTime ? baseTimestamp : baseTimestamp + timestampDelta;
         offsetDelta = readInt(recordEnd);
@@ -160,6 +165,22 @@ public final class RecordCursor {
     /** The current record's timestamp, in milliseconds since the epoch. */
     public long timestampMillis() {
         return timestamp;
+    }
+
+    /** Returns the current record's {@link OrderStamp}. */
+    public long orderStamp() {
+        return batchStamp == OrderStamp.NONE
+                ? OrderStamp.NONE
+                : batchStamp | (attributes() & OrderStamp.MAX_RANK);
+    }
+
+    /** Returns the highest timestamp of the batch. */
+    public long batchMaxTimestamp() {
+        return batchMaxTimestamp;
+    }
+
+    byte attributes() {
+        return buffer.getByte(attributesIndex);
     }
 
     /** Where what follows the offset starts: the length of the key. */

@@ -23,6 +23,9 @@ public final class TimerService<T> {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
+    /** The value of {@link #armedMillis} while timers are being told. */
+    private static final long TURNING = Long.MIN_VALUE;
+
     private final Clock clock;
     private final boolean wall;
     private final Scheduler scheduler;
@@ -65,7 +68,8 @@ public final class TimerService<T> {
 
     /** See {@link TimerWheel#add}. */
     public int add(long atMillis, T what, long number) {
-        if (wheel.size() == 0) {
+        // During a turn, moving the wheel could put the timer into the slot that is being emptied.
+        if (wheel.size() == 0 && armedMillis != TURNING) {
             wheel.advance(nowMillis(), visitor); // it stood still
         }
         int timer = wheel.add(atMillis, what, number);
@@ -101,7 +105,7 @@ public final class TimerService<T> {
     }
 
     private void turn() {
-        armedMillis = Long.MIN_VALUE; // those that are added meanwhile are seen to below
+        armedMillis = TURNING; // those that are added meanwhile are seen to below
         try {
             wheel.advance(nowMillis(), visitor);
         } finally {

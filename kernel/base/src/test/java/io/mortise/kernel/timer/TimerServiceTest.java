@@ -67,4 +67,19 @@ class TimerServiceTest {
         run(2_000);
         assertThat(told).containsExactly("duration", "time");
     }
+
+    @Test
+    void aTimerThatIsAddedDuringALateTurnWaitsForItsTime() {
+        TimerService<Runnable> tasks =
+                TimerService.atTimes(clock, scheduler, Runnable::run, (task, _) -> task.run());
+        tasks.add(
+                clock.wallMillis() + 100,
+                () -> tasks.add(clock.wallMillis() + 1_000, () -> told.add("second"), 0),
+                0);
+        clock.jumpWallMillis(24); // The second timer falls into the slot of the first.
+        run(1_000);
+        assertThat(told).isEmpty();
+        run(200);
+        assertThat(told).containsExactly("second");
+    }
 }

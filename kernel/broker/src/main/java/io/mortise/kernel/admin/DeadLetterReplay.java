@@ -62,9 +62,10 @@ final class DeadLetterReplay {
 
     /** Replays up to {@code limit} letters, and answers what became of them. */
     Map<String, Object> run(long limit) {
+        var scan = new QueueScan(waiting, browser);
         while (replayed < limit) {
             int most = (int) Math.min(MOST_UNDER_WAY, limit - replayed);
-            List<Run> runs = waiting.next(most).toCompletableFuture().join();
+            List<Run> runs = scan.next(most);
             if (runs.isEmpty()) {
                 break;
             }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.delivery.DirectPublisher;
 import io.mortise.kernel.delivery.DirectPublisher.Published;
+import io.mortise.kernel.delivery.PublishSequence;
 import io.mortise.kernel.routing.AddressText;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Reason;
@@ -50,6 +51,7 @@ final class MessagePublishing {
 
     /** Answers when all are as durable as their topics ask; those of QoS 0 have their place. */
     Object publish(AdminCall call) {
+        var sequence = new PublishSequence();
         List<AdminCall.Body> bodies =
                 call.bodies(
                         "topic",
@@ -65,7 +67,7 @@ final class MessagePublishing {
         List<Draft> drafts = bodies.stream().map(Draft::of).toList(); // all are checked first
         List<CompletableFuture<Published>> sent = new ArrayList<>();
         for (Draft draft : drafts) {
-            sent.add(publish(call, draft).toCompletableFuture());
+            sent.add(publish(call, sequence, draft).toCompletableFuture());
         }
         List<Object> rows = new ArrayList<>();
         for (int i = 0; i < sent.size(); i++) {
@@ -105,18 +107,23 @@ final class MessagePublishing {
         return row;
     }
 
-    private CompletionStage<Published> publish(AdminCall call, Draft draft) {
+    private CompletionStage<Published> publish(
+            AdminCall call, PublishSequence sequence, Draft draft) {
         Address address = draft.address();
         return spans.around(
                 call,
                 address == null ? Address.of(draft.topic) : address,
                 draft.value,
                 draft.headers,
-                headers -> publish(call, draft, address, headers));
+                headers -> publish(call, sequence, draft, address, headers));
     }
 
     private CompletionStage<Published> publish(
-            AdminCall call, Draft draft, @Nullable Address address, List<Header> headers) {
+            AdminCall call,
+            PublishSequence sequence,
+            Draft draft,
+            @Nullable Address address,
+            List<Header> headers) {
         byte[] value = draft.value;
         if (address != null && value != null) {
             return publisher.publish(
@@ -128,7 +135,8 @@ final class MessagePublishing {
                             headers,
                             draft.qos,
                             draft.retain,
-                            draft.expirySeconds));
+                            draft.expirySeconds),
+                    sequence);
         }
         if (draft.retain || draft.expirySeconds >= 0 || draft.qos != AT_LEAST_ONCE) {
             throw AdminCall.invalid(

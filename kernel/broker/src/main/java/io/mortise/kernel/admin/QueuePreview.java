@@ -4,7 +4,6 @@ package io.mortise.kernel.admin;
 
 import io.mortise.kernel.delivery.BrowsedMessage;
 import io.mortise.kernel.delivery.MessageBrowser;
-import io.mortise.kernel.queue.WaitingMessages;
 import io.mortise.kernel.queue.WaitingMessages.Run;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.broker.Topic;
@@ -13,7 +12,6 @@ import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +32,6 @@ final class QueuePreview {
     private final int valueBytes;
     private long bytes;
 
-    private record Shown(long timestampMillis, Map<String, Object> row) {}
-
     QueuePreview(AdminCall call, AdministeredQueue queue, MessageBrowser browser) {
         AdminCall.Query query = call.query("limit", "valueBytes");
         this.call = call;
@@ -45,24 +41,21 @@ final class QueuePreview {
         this.valueBytes = (int) query.number("valueBytes", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
     }
 
-    /** By priority, then by time. */
+    /** Returns the messages in the order of delivery. */
     List<Map<String, Object>> rows() {
-        WaitingMessages waiting = queue.waiting();
+        var scan = new QueueScan(queue.waiting(), browser);
         List<Map<String, Object>> rows = new ArrayList<>();
         while (rows.size() < limit && bytes < MOST_BYTES) {
-            List<Run> runs = waiting.next(limit - rows.size()).toCompletableFuture().join();
+            List<Run> runs = scan.next(limit - rows.size());
             if (runs.isEmpty()) {
                 break;
             }
-            read(runs).stream()
-                    .sorted(Comparator.comparingLong(Shown::timestampMillis))
-                    .forEach(it -> rows.add(it.row()));
+            read(runs, rows);
         }
         return rows;
     }
 
-    private List<Shown> read(List<Run> runs) {
-        List<Shown> shown = new ArrayList<>();
+    private void read(List<Run> runs, List<Map<String, Object>> rows) {
         for (Run run : runs) {
             Topic topic = run.partition().topic();
             boolean room =
@@ -70,10 +63,7 @@ final class QueuePreview {
                             run.partition(),
                             run.offsets(),
                             (message, stored) -> {
-                                shown.add(
-                                        new Shown(
-                                                message.timestampMillis(),
-                                                row(topic, message, stored)));
+                                rows.add(row(topic, message, stored));
                                 bytes += Math.min(valueBytes, stored.payload().readableBytes());
                                 return bytes < MOST_BYTES;
                             });
@@ -81,7 +71,6 @@ final class QueuePreview {
                 break;
             }
         }
-        return shown;
     }
 
     private Map<String, Object> row(Topic topic, BrowsedMessage message, StoredMessage stored) {

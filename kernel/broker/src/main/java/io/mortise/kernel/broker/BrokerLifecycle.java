@@ -34,6 +34,7 @@ import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.control.PluginRequests;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.MessageBrowser;
+import io.mortise.kernel.delivery.StampRecovery;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectoryIdentity;
@@ -497,9 +498,11 @@ final class BrokerLifecycle implements AutoCloseable {
         ConnectorRuntime connectors = openConnectors(positions, transactions);
         var queues = opened(new QueueRegistry(services, metrics.kernel()), QueueRegistry::close);
         memory.reserveForRecovery(queues::recoveryBytes);
+        CompletionStage<Void> recovered =
+                StampRecovery.run(services, served.all()).thenCompose(_ -> positionsRead);
         var ofPlugins = new PluginTransactions(services, positions, transactions);
         SessionRegistry sessions =
-                openSessions(services, queues, () -> ofPlugins.start(positionsRead, queues));
+                openSessions(services, queues, () -> ofPlugins.start(recovered, queues));
         served.specifyAutomaticTopicsWith(protocols::exchangeTopic);
         var readers =
                 new OtherReaders(served, scheduler, sessions, connectors, protocols, readiness);

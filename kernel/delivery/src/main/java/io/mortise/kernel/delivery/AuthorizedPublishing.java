@@ -34,6 +34,11 @@ record AuthorizedPublishing(Publishing client) implements Publishing {
     }
 
     @Override
+    public PublishSequence sequence() {
+        return client.sequence();
+    }
+
+    @Override
     public void stalled() {
         client.stalled();
     }

@@ -12,7 +12,6 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -22,30 +21,19 @@ import java.util.Set;
  * feed's place the session is live again; the feed's and this reader's messages are never the same.
  * What {@link Postings} say that nobody wants it passes over. Used on the loop.
  */
-public final class CatchUpReader implements LogCursor.Reader {
+public final class CatchUpReader extends BacklogMerge.Input implements LogCursor.Reader {
     /** What became of an offer. */
     public enum Outcome {
         /** It is done with, delivered or not wanted. */
         DONE,
         /** It must wait, and all behind it. */
-        WAIT,
-        /** An identifier was reserved; those behind it may be reserved too, but not delivered. */
-        RESERVED
+        WAIT
     }
 
     /** The session. */
     public interface Taker extends Subscriber {
         /** Offers a message, in order. */
         Outcome take(CatchUpReader reader, RecordView record, Target target);
-
-        /**
-         * Sees a message behind one that waits for its reservation.
-         *
-         * @return whether to look further
-         */
-        default boolean reserve(CatchUpReader reader, RecordView record, Target target) {
-            return false; // of one that makes no reservations
-        }
 
         /** So many offsets went by retention before the session came to them. */
         void overtaken(long offsets);
@@ -59,7 +47,7 @@ public final class CatchUpReader implements LogCursor.Reader {
     private final LogCursor cursor;
     private final CutWatch cuts;
     private final BatchWalk.Bookmark bookmark = new BatchWalk.Bookmark();
-    private final ArrayDeque<Reservation> reserved = new ArrayDeque<>(0);
+
     private final BatchWalk.Choice wantedOnly = this::nextWanted;
     private final BatchWalk.Visitor visible = new Visible();
     private final CommitOrder order;
@@ -76,7 +64,7 @@ public final class CatchUpReader implements LogCursor.Reader {
     private long qos0Next;
     private long limit;
     private int looked;
-    private boolean lookingAhead;
+    private boolean stopped;
 
     /** Asks the postings. */
     private boolean asking;
@@ -130,11 +118,6 @@ public final class CatchUpReader implements LogCursor.Reader {
         return qos0Next;
     }
 
-    /** Reservations in order of their records. */
-    public ArrayDeque<Reservation> reserved() {
-        return reserved;
-    }
-
     /** Passes over records that were finished out of order. */
     public void passOver(Set<Long> offsets) {
         finished = new HashSet<>(offsets);
@@ -148,9 +131,30 @@ public final class CatchUpReader implements LogCursor.Reader {
 
     /** Whether the session may be fed live again. */
     public boolean caughtUp() {
-        boolean level =
-                next() == feed.committed() && !awaitsFeed() && reserved.isEmpty() && !reading();
-        return feed.closed() || level && (taker.keepsPosition() || qos0Next >= feed.sequenced());
+        boolean level = next() == feed.committed() && !awaitsFeed() && !reading();
+        return feed.closed() || level && !hasRecordsAhead();
+    }
+
+    @Override
+    protected boolean hasRecords() {
+        if (!reading()) {
+            followCut();
+        }
+        return !feed.closed() && (next() < feed.committed() || awaitsFeed() || hasRecordsAhead());
+    }
+
+    private boolean hasRecordsAhead() {
+        return !taker.keepsPosition() && Math.max(next(), qos0Next) < feed.sequenced();
+    }
+
+    @Override
+    public boolean isUnavailable() {
+        return cursor.isUnavailable();
+    }
+
+    @Override
+    public String toString() {
+        return "topic '" + feed.topic().name() + "' partition " + feed.key().index();
     }
 
     /**
@@ -158,6 +162,7 @@ public final class CatchUpReader implements LogCursor.Reader {
      *
      * @return whether another step is worth making at once
      */
+    @Override
     public boolean step() {
         if (reading() || feed.closed()) {
             return false;
@@ -167,11 +172,11 @@ public final class CatchUpReader implements LogCursor.Reader {
         if (next() < feed.committed()) {
             return visibleStep();
         }
-        if (awaitsFeed()) {
-            feed.awaitChange(this, feed.visibleEnd());
-            return false;
+        if (next() == feed.committed() && !awaitsFeed()) {
+            return hasRecordsAhead() && aheadStep();
         }
-        return next() == feed.committed() && !taker.keepsPosition() && aheadStep();
+        feed.awaitChange(this, feed.visibleEnd());
+        return false;
     }
 
     /** Skips the records that the postings in memory already rule out. Reads nothing. */
@@ -191,6 +196,7 @@ public final class CatchUpReader implements LogCursor.Reader {
     }
 
     /** Returns true while a read is in progress. {@link Taker#goOn} is called when it completes. */
+    @Override
     public boolean reading() {
         return asking || cursor.reading();
     }
@@ -302,13 +308,16 @@ public final class CatchUpReader implements LogCursor.Reader {
         long readFrom = order.next();
         try (batches) {
             limit = feed.committed();
-            lookingAhead = false;
+            stopped = false;
             looked = 0;
             long end;
             do {
                 end = Math.min(walk(batches), limit);
-            } while (!lookingAhead && order.walked(batches, end));
+            } while (order.walked(batches, end));
             postings().looked(looked);
+            if (stopped) {
+                cursor.keepRest(batches, order.next(), feed.owner().services().readAhead());
+            }
         }
         // Who began in the middle of a transaction keeps its position when it finds the marker.
         return !position().equals(before) || order.next() != readFrom;
@@ -322,7 +331,7 @@ public final class CatchUpReader implements LogCursor.Reader {
                         feed.source(),
                         order.next(),
                         feed.owner().nowMillis(),
-                        reserved.isEmpty() ? bookmark : null,
+                        bookmark,
                         selection == null || order.inTransaction() ? null : wantedOnly,
                         visible);
     }
@@ -338,7 +347,7 @@ public final class CatchUpReader implements LogCursor.Reader {
         feed.owner().beginRun();
         boolean moved = show(batches);
         feed.owner().endRun();
-        if (moved) {
+        if (moved || !stopped) {
             taker.goOn(); // otherwise what it waits for says when to go on
         }
     }
@@ -349,28 +358,14 @@ public final class CatchUpReader implements LogCursor.Reader {
             return false;
         }
         Target target = wanted(record);
-        if (lookingAhead) {
-            return target == null
-                    || record.offset() <= reserved.getLast().offset()
-                    || taker.reserve(this, record, target);
+        if (target == null) {
+            passed(record);
+        } else if (taker.take(this, record, target) == Outcome.WAIT) {
+            stopped = true;
+            return false;
         }
-        Outcome outcome = target == null ? Outcome.DONE : taker.take(this, record, target);
-        switch (outcome) {
-            case DONE -> order.doneBelow(record.offset() + 1);
-            case WAIT -> {
-                return false;
-            }
-            case RESERVED -> {
-                order.doneBelow(record.offset());
-                lookingAhead = true;
-            }
-        }
+        order.doneBelow(record.offset() + 1);
         return true;
-    }
-
-    /** Notes that {@code record} has a reservation. */
-    public void reserve(RecordView record, Reservation reservation) {
-        reserved.add(reservation);
     }
 
     private @Nullable Target wanted(RecordView record) {
@@ -386,23 +381,19 @@ public final class CatchUpReader implements LogCursor.Reader {
     private boolean aheadStep() {
         long from = Math.max(next(), qos0Next);
         long end = feed.sequenced();
-        if (from >= end) {
-            qos0Next = from;
-            return false;
-        }
+
         FetchedBatches batches =
                 feed.owner()
                         .reader()
                         .poll(feed.partition(), from, LogReader.STEP_BYTES, Visibility.SEQUENCED);
-        if (batches == null) {
-            return false; // comes with what is visible
-        }
         try (batches) {
-            if (batches.sizeInBytes() == 0) {
+            if (batches == null || batches.sizeInBytes() == 0) {
+                feed.awaitChange(this, feed.visibleEnd()); // They are read when they are visible.
+
                 return false;
             }
             limit = end;
-            long stopped =
+            long reached =
                     feed.owner()
                             .walk()
                             .walk(
@@ -410,8 +401,10 @@ public final class CatchUpReader implements LogCursor.Reader {
                                     feed.source(),
                                     from,
                                     feed.owner().nowMillis(),
+                                    bookmark,
+                                    null,
                                     this::visitAhead);
-            qos0Next = Math.min(stopped, end);
+            qos0Next = Math.min(reached, end);
         }
         return qos0Next > from;
     }

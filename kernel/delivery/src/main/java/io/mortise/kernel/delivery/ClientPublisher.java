@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientPublisher implements Publishing {
     private final LoopContext context;
     private final Client client;
+    private final PublishSequence sequence = new PublishSequence();
     private @Nullable Publishing authorized;
     private @Nullable Runnable settled;
     private int stalls;
@@ -51,6 +52,34 @@ public final class ClientPublisher implements Publishing {
             authorized = who;
         }
         context.publisher.publish(who, message, null, callback, null);
+    }
+
+    /**
+     * Runs a change of the client's subscriptions after its earlier publishes have been appended
+     * and offered to it, and before its later ones. Unless one of them has to wait, it runs at
+     * once.
+     */
+    public void runInOrder(Subscriber subscriber, Runnable change) {
+        if (sequence.isWaiting()) {
+            sequence.defer(this, () -> runAfterAppends(subscriber, change));
+        } else {
+            runAfterAppends(subscriber, change);
+        }
+    }
+
+    private void runAfterAppends(Subscriber subscriber, Runnable change) {
+        if (!sequence.takeAppended()) {
+            change.run();
+            return;
+        }
+        sequence.hold();
+        Runnable runAndRelease =
+                () -> {
+                    change.run();
+                    sequence.release();
+                };
+        context.turn.settle(
+                this, () -> context.delivery.runner().afterOffering(subscriber, runAndRelease));
     }
 
     /** Whether more publishes are welcome. */
@@ -96,6 +125,11 @@ public final class ClientPublisher implements Publishing {
     @Override
     public byte @Nullable [] origin() {
         return client.origin();
+    }
+
+    @Override
+    public PublishSequence sequence() {
+        return sequence;
     }
 
     @Override

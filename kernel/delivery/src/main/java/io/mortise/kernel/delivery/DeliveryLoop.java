@@ -36,6 +36,7 @@ public final class DeliveryLoop {
     private final BatchWalk walk = new BatchWalk();
     private final LogReader reader;
     private final Feeds feeds;
+    private final FeedRunner runner;
     private final List<Subscriber> touched = new ArrayList<>();
     private @Nullable Subscriber lastTouched;
 
@@ -50,6 +51,7 @@ public final class DeliveryLoop {
         this.tenant = tenant;
         this.turn = turn;
         this.reader = new LogReader(turn, services.scheduler(), sees == Visibility.SEQUENCED);
+        this.runner = new FeedRunner(this, services.order());
         this.feeds = new Feeds(this, services.topics());
     }
 
@@ -76,6 +78,10 @@ public final class DeliveryLoop {
     /** Which partitions are read for whom. */
     public Feeds feeds() {
         return feeds;
+    }
+
+    FeedRunner runner() {
+        return runner;
     }
 
     LogReader reader() {
@@ -157,6 +163,13 @@ public final class DeliveryLoop {
     /** Begins a run of offers, which {@link #endRun} ends with a flush of whom it touched. */
     public void beginRun() {
         nowMillis = services.clock().wallMillis();
+    }
+
+    /** Begins a run in which a subscriber reads its backlog through a {@link BacklogMerge}. */
+    public void beginBacklogRun(Subscriber subscriber) {
+        runner.runIfFeedOpened();
+        beginRun();
+        touched(subscriber);
     }
 
     /** Has {@code subscriber} flushed at the end of the run. */

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param held where delayed messages wait; null: they are appended at once, and queues alone hold
  *     them back
  * @param memory decides whether clients may create new state
+ * @param order orders the appends to all partitions
+ * @param readAhead keeps what readers have loaded from a disk and not used yet
  */
 public record DeliveryServices(
         Topics topics,
@@ -32,7 +34,9 @@ public record DeliveryServices(
         ByteBufAllocator buffers,
         Postings postings,
         @Nullable HeldMessages held,
-        MemoryBudget memory) {
+        MemoryBudget memory,
+        AppendOrder order,
+        ReadAheadCache readAhead) {
     /** With unlimited memory. */
     public DeliveryServices(
             Topics topics,
@@ -42,7 +46,17 @@ public record DeliveryServices(
             ByteBufAllocator buffers,
             Postings postings,
             @Nullable HeldMessages held) {
-        this(topics, security, clock, scheduler, buffers, postings, held, MemoryBudget.UNLIMITED);
+        this(
+                topics,
+                security,
+                clock,
+                scheduler,
+                buffers,
+                postings,
+                held,
+                MemoryBudget.UNLIMITED,
+                new AppendOrder(clock),
+                new ReadAheadCache(clock));
     }
 
     /** Without a place for delayed messages. */
@@ -65,12 +79,14 @@ public record DeliveryServices(
     /** The same with a place for delayed messages. */
     public DeliveryServices with(HeldMessages delayed) {
         return new DeliveryServices(
-                topics, security, clock, scheduler, buffers, postings, delayed, memory);
+                topics, security, clock, scheduler, buffers, postings, delayed, memory, order,
+                readAhead);
     }
 
     /** Returns the same services with a memory budget. */
     public DeliveryServices with(MemoryBudget budget) {
         return new DeliveryServices(
-                topics, security, clock, scheduler, buffers, postings, held, budget);
+                topics, security, clock, scheduler, buffers, postings, held, budget, order,
+                readAhead);
     }
 }

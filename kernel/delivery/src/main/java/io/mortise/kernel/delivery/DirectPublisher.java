@@ -43,6 +43,7 @@ public final class DirectPublisher {
     private final Clock clock;
     private final ByteBufAllocator buffers;
     private final Executor loop;
+    private final AppendOrder order;
     private final @Nullable HeldMessages held;
 
     /** Refuses while {@code open} is false. */
@@ -52,6 +53,7 @@ public final class DirectPublisher {
         this.clock = services.clock();
         this.buffers = services.buffers();
         this.held = services.held();
+        this.order = services.order();
         this.loop = new SerialExecutor(services.scheduler()::execute);
     }
 
@@ -69,10 +71,12 @@ public final class DirectPublisher {
      *
      * @param host where it asks from
      * @param message its payload is taken
+     * @param sequence orders the messages of one request, whatever their topics
      * @return completes once it is as durable as its topic asks, or fails with a {@link
      *     RefusedException}
      */
-    public CompletionStage<Published> publish(Principal principal, String host, Message message) {
+    public CompletionStage<Published> publish(
+            Principal principal, String host, Message message, PublishSequence sequence) {
         var answer = new CompletableFuture<Published>();
         if (!open.getAsBoolean()) {
             message.payload().release();
@@ -81,7 +85,7 @@ public final class DirectPublisher {
                             Reason.NOT_READY, "publishing is not possible yet, or no more"));
             return answer;
         }
-        loop.execute(() -> publish(new Caller(principal, host), message, answer));
+        loop.execute(() -> publish(new Caller(principal, host, sequence), message, answer));
         return answer;
     }
 
@@ -130,7 +134,9 @@ public final class DirectPublisher {
                 partition >= 0
                         ? partition
                         : Murmur2.partition(placed, 0, placed.length, topic.partitionCount());
-        var writer = new PartitionWriter(new LoopTurn(loop, buffers), topic, index);
+        var writer =
+                new PartitionWriter(
+                        new AppendRound(new LoopTurn(loop, buffers), order), topic, index);
         if (held != null && writer.delayMillis() > 0) {
             byte[] bytes = value == null ? null : ByteBufUtil.getBytes(value);
             ReferenceCountUtil.release(value);
@@ -149,6 +155,7 @@ public final class DirectPublisher {
         headers.forEach(it -> HeaderEncoder.write(encoded, it.name(), it.value()));
         var place = new Place();
         writer.append(
+                new PublishSequence(),
                 clock.wallMillis(),
                 placed,
                 0,
@@ -186,7 +193,8 @@ public final class DirectPublisher {
         }
     }
 
-    private record Caller(Principal principal, String host) implements Publishing {
+    private record Caller(Principal principal, String host, PublishSequence sequence)
+            implements Publishing {
         @Override
         public String id() {
             return "";

@@ -20,11 +20,13 @@ import java.util.function.Consumer;
 
 /**
  * One partition's way to the live subscribers of one loop: what is visible goes to all of them, in
- * {@link CommitOrder}, and QoS 0 messages go ahead to those that keep no position. Woken once per
- * advance, decodes once for all. Used on that loop.
+ * {@link CommitOrder}, and QoS 0 messages go ahead to those that keep no position. It decodes each
+ * record once for all, and takes turns with other feeds as the {@link FeedRunner} decides. Used on
+ * that loop.
  */
-public final class Feed implements Runnable, LogCursor.Reader {
-    private static final int RUN_BYTES = 512 * 1024;
+public final class Feed implements LogCursor.Reader {
+    /** What a record counts towards the budget of a run, beside its payload. */
+    private static final int RECORD_OVERHEAD_BYTES = 32;
 
     private final DeliveryLoop owner;
     private final Topic topic;
@@ -34,8 +36,10 @@ public final class Feed implements Runnable, LogCursor.Reader {
     private final LogCursor cursor;
     private final CutWatch cuts;
     private final Registration advances;
-    private final BatchWalk.Visitor visible = new Visible();
-    private final BatchWalk.Visitor ahead = new Ahead();
+    private final PartitionOrder stamps;
+    private final FeedRunner.Entry entry;
+    private final Visible visible = new Visible();
+    private final Ahead ahead = new Ahead();
     private final CommitOrder order;
 
     private long sequenced;
@@ -60,8 +64,10 @@ public final class Feed implements Runnable, LogCursor.Reader {
 
     private long stableUntil;
 
-    private boolean onlyQos0;
-    private boolean scheduled;
+    /** Batches from a disk, between their arrival and the run that offers them. */
+    private @Nullable FetchedBatches loaded;
+
+    private int budgetBytes;
     private boolean closed;
 
     private volatile @Nullable Consumer<PartitionKey> onNextAdvance;
@@ -76,8 +82,11 @@ public final class Feed implements Runnable, LogCursor.Reader {
         this.cuts = new CutWatch(partition);
         this.order = new CommitOrder(LogPosition.at(from));
         this.sequenced = from;
-        this.advances = partition.onAdvance(owner.sees(), this::wake, moved -> advanced());
-        schedule();
+        this.stamps = owner.services().order().of(topic, partition.index());
+        this.entry = owner.runner().new Entry(this);
+        this.advances = partition.onAdvance(owner.sees(), Runnable::run, _ -> advanced());
+        stamps.addFeed(this);
+        goOn();
     }
 
     /** The topic it reads. */
@@ -153,6 +162,9 @@ public final class Feed implements Runnable, LogCursor.Reader {
         closed = true;
         cursor.close();
         advances.close();
+        stamps.removeFeed(this);
+        closeLoaded();
+        goOn(); // Other feeds and readers may be waiting for this one.
     }
 
     /**
@@ -164,11 +176,6 @@ public final class Feed implements Runnable, LogCursor.Reader {
         onNextAdvance = listener;
     }
 
-    private void wake(Runnable task) {
-        reportAdvance();
-        owner.turn().loop().execute(task);
-    }
-
     private void reportAdvance() {
         Consumer<PartitionKey> listener = onNextAdvance;
         if (listener != null) {
@@ -178,9 +185,8 @@ public final class Feed implements Runnable, LogCursor.Reader {
     }
 
     private void advanced() {
-        if (!scheduled && !cursor.reading() && !closed) {
-            run();
-        }
+        reportAdvance();
+        goOn();
     }
 
     /** The loop that it belongs to. */
@@ -188,32 +194,45 @@ public final class Feed implements Runnable, LogCursor.Reader {
         return owner;
     }
 
-    private void schedule() {
-        if (!scheduled) {
-            scheduled = true;
-            owner.turn().loop().execute(this);
+    /** Includes the feed in the loop's next run. Any thread. */
+    void activate() {
+        entry.activate();
+    }
+
+    /** Requests a run. Any thread. */
+    @Override
+    public void goOn() {
+        activate();
+        owner.runner().schedule();
+    }
+
+    /** Offers the records that are ready without waiting for the scheduled run. */
+    public void run() {
+        activate();
+        owner.runner().run();
+    }
+
+    void beginRun(int budget) {
+        budgetBytes = budget;
+        reportAdvance();
+        if (!closed) {
+            owner.runner().visible().add(visible);
         }
     }
 
-    @Override
-    public void run() {
-        scheduled = false;
-        reportAdvance();
-        if (cursor.reading() || closed) {
-            return;
+    void beginAhead() {
+        if (!closed) {
+            owner.runner().ahead().add(ahead);
         }
-        followCut();
-        owner.beginRun();
-        int budget = deliverVisible(RUN_BYTES);
-        boolean level = !cursor.reading() && budget > 0 && !order.back();
-        if (level && owner.sees() == Visibility.SEQUENCED) {
-            budget = deliverAhead(budget);
-        }
-        owner.endRun();
+    }
+
+    /** Returns true if the feed must take part in the next run. */
+    boolean endRun() {
         wakeReaders();
-        if (!cursor.reading() && budget <= 0) {
-            schedule();
+        if (budgetBytes <= 0 && !cursor.reading()) {
+            goOn();
         }
+        return visible.isBlocked() || ahead.isBlocked() || visible.hasRecords();
     }
 
     /** Has {@code reader} go on when the feed has moved, or what is visible ends elsewhere. */
@@ -227,7 +246,8 @@ public final class Feed implements Runnable, LogCursor.Reader {
     }
 
     private void wakeReaders() {
-        if (!waiting.isEmpty() && (committed() != waitingAt || cursor.end() != waitingEnd)) {
+        if (!waiting.isEmpty()
+                && (closed || committed() != waitingAt || cursor.end() != waitingEnd)) {
             Set<CatchUpReader> woken = waiting;
             waiting = Set.of();
             woken.forEach(CatchUpReader::goOn);
@@ -239,26 +259,7 @@ public final class Feed implements Runnable, LogCursor.Reader {
         order.cut(end);
         sequenced = Math.min(sequenced, end);
         doneTo = Math.min(doneTo, end);
-    }
-
-    private int deliverVisible(int runBytes) {
-        int budget = runBytes;
-        long end = cursor.end();
-        skipDone(end);
-        cursor.passOverGone(order.next());
-        while (committed() < end && budget > 0) {
-            FetchedBatches batches =
-                    cursor.read(order.next(), order.beginRead(LogReader.STEP_BYTES));
-            if (batches == null) {
-                return budget;
-            }
-            budget -= Math.max(1, batches.sizeInBytes());
-            if (!show(batches)) {
-                return budget;
-            }
-            skipDone(end);
-        }
-        return budget;
+        ahead.durableOnly = ahead.durableOnly < end ? ahead.durableOnly : -1;
     }
 
     private void skipDone(long end) {
@@ -267,68 +268,22 @@ public final class Feed implements Runnable, LogCursor.Reader {
         }
     }
 
-    /**
-     * @return false if there was nothing
-     */
-    private boolean show(FetchedBatches batches) {
-        try (batches) {
-            if (batches.sizeInBytes() == 0) {
-                return false;
-            }
-            long end;
-            do {
-                end = owner.walk().walk(batches, source, order.next(), owner.nowMillis(), visible);
-            } while (order.walked(batches, end));
-            return true;
-        }
-    }
-
     @Override
     public void loaded(FetchedBatches batches) {
-        owner.beginRun();
-        show(batches);
-        owner.endRun();
-        schedule();
+        loaded = batches;
+        run();
+    }
+
+    private void closeLoaded() {
+        if (loaded != null) {
+            loaded.close();
+            loaded = null;
+        }
     }
 
     @Override
     public void lost(long from, long to) {
         owner.lost(this, order.lose(to));
-    }
-
-    @Override
-    public void goOn() {
-        schedule();
-    }
-
-    private int deliverAhead(int runBytes) {
-        int budget = runBytes;
-        long end = partition.logEndOffset();
-        sequenced = Math.min(sequenced(), Math.max(end, committed()));
-        while (sequenced < end && budget > 0) {
-            FetchedBatches batches =
-                    owner.reader()
-                            .poll(partition, sequenced, LogReader.STEP_BYTES, Visibility.SEQUENCED);
-            if (batches == null) {
-                return budget; // comes with what is visible
-            }
-            try (batches) {
-                if (batches.sizeInBytes() == 0) {
-                    return budget;
-                }
-                budget -= batches.sizeInBytes();
-                long from = sequenced;
-                onlyQos0 = true;
-                sequenced = owner.walk().walk(batches, source, from, owner.nowMillis(), ahead);
-                if (onlyQos0) {
-                    done(from, sequenced);
-                }
-                if (sequenced < batches.nextOffset()) {
-                    return budget; // a transaction: it comes with what is visible, and what follows
-                }
-            }
-        }
-        return budget;
     }
 
     private void done(long from, long to) {
@@ -349,8 +304,109 @@ public final class Feed implements Runnable, LogCursor.Reader {
         }
     }
 
-    /** Sees what is visible. */
-    private final class Visible implements BatchWalk.Visitor {
+    /** A walk through the log that the merge can stop before any record. */
+    private abstract class Pass extends FeedMerge.Input implements BatchWalk.Visitor {
+        private final BatchWalk.Bookmark bookmark = new BatchWalk.Bookmark();
+        private int usedBytes;
+        long end;
+        boolean stopped;
+
+        /** Returns the offset below which this pass has offered everything. */
+        abstract long offset();
+
+        @Override
+        final Feed feed() {
+            return Feed.this;
+        }
+
+        @Override
+        final boolean hasRecords() {
+            return !closed && offset() < end;
+        }
+
+        @Override
+        final boolean mayHaveStamps() {
+            return offset() < stamps.stampedEnd() && !cursor.isUnavailable();
+        }
+
+        final long walk(FetchedBatches batches, long from) {
+            return owner.walk()
+                    .walk(batches, source, from, owner.nowMillis(), bookmark, null, this);
+        }
+
+        /** Charges batches to the run's budget, as far as they were walked. */
+        final void charge(FetchedBatches batches) {
+            budgetBytes -= stopped ? usedBytes : batches.sizeInBytes();
+            usedBytes = 0;
+        }
+
+        /** Returns the record's targets, or null if the walk must stop before it. */
+        final Target @Nullable [] admit(FeedMerge merge, RecordView record) {
+            long stamp = record.orderStamp();
+            Target[] targets = merge.isNext(this, stamp) ? owner.match(record).targets() : null;
+            if (targets == null || merge.mustWait(this, stamp, targets)) {
+                stopped = true;
+                return null;
+            }
+            usedBytes += record.payloadBytes() + RECORD_OVERHEAD_BYTES;
+            return targets;
+        }
+    }
+
+    /** Offers the visible records. */
+    private final class Visible extends Pass {
+        @Override
+        long offset() {
+            return committed();
+        }
+
+        @Override
+        long begin() {
+            long firstPending = stamps.firstPending(Visibility.COMMITTED);
+            if (committed() >= cursor.end()) {
+                closeLoaded(); // The log was truncated during the read.
+            }
+            boolean idle = !cursor.reading() && loaded == null;
+            if (idle) {
+                followCut();
+            }
+            end = cursor.end();
+            if (idle) {
+                skipDone(end);
+                cursor.passOverGone(order.next());
+            }
+            return firstPending;
+        }
+
+        @Override
+        void offerRecords() {
+            stopped = false;
+            while (hasRecords() && !stopped && budgetBytes > 0 && !cursor.reading()) {
+                try (FetchedBatches batches = read()) {
+                    if (batches == null || batches.sizeInBytes() == 0) {
+                        return;
+                    }
+                    long reached;
+                    do {
+                        reached = walk(batches, order.next());
+                    } while (order.walked(batches, reached));
+                    charge(batches);
+                    if (stopped) {
+                        cursor.keepRest(batches, reached, owner.services().readAhead());
+                    }
+                }
+                skipDone(end);
+            }
+        }
+
+        private @Nullable FetchedBatches read() {
+            FetchedBatches batches = loaded;
+            loaded = null;
+            return batches != null
+                    ? batches
+                    : cursor.read(order.next(), order.beginRead(LogReader.STEP_BYTES));
+        }
+
         @Override
         public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
             return order.meets(batch, index, Long.MAX_VALUE);
@@ -359,9 +415,12 @@ public final class Feed implements Runnable, LogCursor.Reader {
         @Override
         public boolean visit(RecordView record) {
             order.label(record);
+            Target[] targets = admit(owner.runner().visible(), record);
+            if (targets == null) {
+                return false;
+            }
             boolean handedOut = record.publishedQos() == 0 && record.visibleAt() < sequenced;
-            Match match = owner.match(record);
-            for (Target target : match.targets()) {
+            for (Target target : targets) {
                 if (target.allowed() && !(handedOut && !target.subscriber().keepsPosition())) {
                     offer(record, target, false);
                 }
@@ -370,8 +429,55 @@ public final class Feed implements Runnable, LogCursor.Reader {
         }
     }
 
-    /** Sees what may not be visible yet: only QoS 0 of the broker's own batches is of interest. */
-    private final class Ahead implements BatchWalk.Visitor {
+    /**
+     * Offers QoS 0 messages before they are durable, up to the first transaction or the first
+     * message of a higher QoS that they must not overtake.
+     */
+    private final class Ahead extends Pass {
+        /** The offset of a record that only the visible pass may offer, or -1. */
+        long durableOnly = -1;
+
+        private boolean onlyQos0;
+
+        @Override
+        long offset() {
+            return sequenced();
+        }
+
+        @Override
+        long begin() {
+            long firstPending = stamps.firstPending(Visibility.SEQUENCED);
+            end = partition.logEndOffset();
+            sequenced = Math.min(sequenced(), Math.max(end, committed()));
+            return firstPending;
+        }
+
+        @Override
+        void offerRecords() {
+            stopped = cursor.reading() || order.back() || sequenced == durableOnly;
+            while (hasRecords() && !stopped && budgetBytes > 0) {
+                long from = sequenced;
+                try (FetchedBatches batches =
+                        owner.reader()
+                                .poll(
+                                        partition,
+                                        from,
+                                        LogReader.STEP_BYTES,
+                                        Visibility.SEQUENCED)) {
+                    if (batches == null || batches.sizeInBytes() == 0) {
+                        return; // The visible pass offers them.
+                    }
+                    onlyQos0 = true;
+                    sequenced = walk(batches, from);
+                    stopped = sequenced < batches.nextOffset();
+                    charge(batches);
+                }
+                if (onlyQos0 && sequenced > from) {
+                    done(from, sequenced);
+                }
+            }
+        }
+
         @Override
         public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
             if (MessageBatches.special(batch, index)) {
@@ -384,15 +490,21 @@ public final class Feed implements Runnable, LogCursor.Reader {
 
         @Override
         public boolean visit(RecordView record) {
-            if (record.publishedQos() != 0) {
-                onlyQos0 = false;
-                return true;
+            Target[] targets = admit(owner.runner().ahead(), record);
+            if (targets == null) {
+                return false;
             }
-            for (Target target : owner.match(record).targets()) {
+            boolean qos0 = record.publishedQos() == 0;
+            for (Target target : targets) {
                 if (target.allowed() && !target.subscriber().keepsPosition()) {
+                    if (!qos0) {
+                        durableOnly = record.offset();
+                        return false;
+                    }
                     offer(record, target, true);
                 }
             }
+            onlyQos0 &= qos0;
             return true;
         }
     }

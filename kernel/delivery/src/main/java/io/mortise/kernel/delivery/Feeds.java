@@ -97,6 +97,7 @@ public final class Feeds implements Topics.TopicListener {
         }
         if (changes == null) {
             changes = topics.onChange(owner.turn().loop(), this);
+            owner.services().order().register(owner.tenant(), owner.runner());
         }
     }
 
@@ -164,6 +165,7 @@ public final class Feeds implements Topics.TopicListener {
     private void closeChanges() {
         if (changes != null) {
             changes.close();
+            owner.services().order().unregister(owner.tenant(), owner.runner());
             changes = null;
         }
     }

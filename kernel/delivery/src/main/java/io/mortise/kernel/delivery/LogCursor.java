@@ -23,6 +23,11 @@ import org.slf4j.LoggerFactory;
 public final class LogCursor implements ReadCallback {
     private static final Logger LOG = LoggerFactory.getLogger(LogCursor.class);
 
+    /**
+     * After this many pauses, about five seconds, merging readers stop waiting for the partition.
+     */
+    private static final int PAUSES_UNTIL_UNAVAILABLE = 50;
+
     /** Whose cursor it is; told on its loop. */
     public interface Reader {
         /**
@@ -56,6 +61,13 @@ public final class LogCursor implements ReadCallback {
     private boolean reading;
     private boolean failing;
     private boolean closed;
+    private boolean pausing;
+    private int pauses;
+
+    /** Whether the batches that the reader got last had to be loaded. */
+    private boolean cold;
+
+    private ReadAheadCache.@Nullable Entry readAhead;
 
     /** Reads on the loop of {@code turn}. */
     public LogCursor(
@@ -91,6 +103,27 @@ public final class LogCursor implements ReadCallback {
     /** Has what is being read dropped. */
     public void close() {
         closed = true;
+        discardReadAhead();
+    }
+
+    /** Returns true if reads have been failing for several seconds. */
+    boolean isUnavailable() {
+        return pauses >= PAUSES_UNTIL_UNAVAILABLE;
+    }
+
+    /** Called by a reader that stops at {@code offset} in the batches it got last. */
+    void keepRest(FetchedBatches batches, long offset, ReadAheadCache cache) {
+        if (cold && !closed) {
+            cold = false;
+            readAhead = cache.put(partition, batches, offset);
+        }
+    }
+
+    private void discardReadAhead() {
+        if (readAhead != null) {
+            readAhead.discard();
+            readAhead = null;
+        }
     }
 
     /** Tells the reader what retention took from {@code position} on, if it took anything. */
@@ -108,11 +141,18 @@ public final class LogCursor implements ReadCallback {
      * @return null if they are not in memory: then the reader is told
      */
     public @Nullable FetchedBatches read(long offset, int maxBytes) {
-        FetchedBatches cached = log.poll(partition, offset, maxBytes, sees);
+        cold = false;
+        FetchedBatches cached = readAhead == null ? null : readAhead.read(partition, offset);
+        if (cached == null) {
+            discardReadAhead();
+            cached = log.poll(partition, offset, maxBytes, sees);
+        }
         if (cached == null) {
             reading = true;
             asked = offset;
             log.read(partition, offset, maxBytes, sees, this);
+        } else {
+            pauses = 0;
         }
         return cached;
     }
@@ -124,6 +164,8 @@ public final class LogCursor implements ReadCallback {
             batches.close();
         } else if (batches != null) {
             failing = false;
+            pauses = 0;
+            cold = true;
             reader.loaded(batches);
         } else if (refusal != null && !closed) {
             refused(refusal);
@@ -142,7 +184,19 @@ public final class LogCursor implements ReadCallback {
             reader.goOn();
         } else if (!reader.givesUp(refusal)) {
             fail(refusal);
-            log.later(reader::goOn);
+            retryAfterPause();
+        }
+    }
+
+    private void retryAfterPause() {
+        if (!pausing) {
+            pausing = true;
+            log.later(
+                    () -> {
+                        pausing = false;
+                        pauses++;
+                        reader.goOn();
+                    });
         }
     }
 

@@ -246,7 +246,7 @@ final class LogReader {
         }
     }
 
-    private record LoadedBatches(long baseOffset, long nextOffset, ByteBuf bytes)
+    record LoadedBatches(long baseOffset, long nextOffset, ByteBuf bytes)
             implements FetchedBatches {
         @Override
         public int sizeInBytes() {

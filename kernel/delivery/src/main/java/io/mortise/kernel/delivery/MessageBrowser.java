@@ -10,7 +10,6 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
-import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
@@ -44,6 +43,9 @@ import java.util.function.Predicate;
 public final class MessageBrowser implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MessageBrowser.class);
     private static final int FETCH_BYTES = 256 << 10;
+
+    /** Read at once for each message that is picked. */
+    private static final long PICK_BYTES = 1024;
 
     /** Read for one answer, wanted or not. */
     private static final long MOST_SCANNED_BYTES = 64 << 20;
@@ -128,7 +130,7 @@ public final class MessageBrowser implements AutoCloseable {
          * @param stored the same message; borrowed
          * @return whether to go on
          */
-        boolean message(BrowsedMessage message, StoredMessage stored);
+        boolean message(BrowsedMessage message, RecordView stored);
     }
 
     /**
@@ -140,7 +142,8 @@ public final class MessageBrowser implements AutoCloseable {
     public boolean pick(Partition partition, List<Long> offsets, Picked picked) {
         var left = new TreeSet<>(offsets);
         long end = partition.lastStableOffset();
-        var steps = new Steps(partition, 0, end);
+        var steps =
+                new Steps(partition, 0, end, Math.clamp(PICK_BYTES * left.size(), 1, FETCH_BYTES));
         boolean[] goesOn = {true};
         for (Long next = left.ceiling(0L);
                 goesOn[0] && next != null && next < end;
@@ -249,9 +252,13 @@ public final class MessageBrowser implements AutoCloseable {
         private final long end;
 
         Steps(Partition partition, long from, long end) {
+            this(partition, from, end, FETCH_BYTES);
+        }
+
+        Steps(Partition partition, long from, long end, int fetchBytes) {
             this.source = new BatchWalk.Source(partition);
             this.cursor =
-                    new BlockingCursor(partition, scheduler, from, FETCH_BYTES, (gone, to) -> {});
+                    new BlockingCursor(partition, scheduler, from, fetchBytes, (gone, to) -> {});
             this.end = end;
         }
 

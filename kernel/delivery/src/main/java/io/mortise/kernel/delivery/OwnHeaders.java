@@ -19,6 +19,7 @@ final class OwnHeaders {
     int qos;
     boolean retained;
     boolean utf8;
+    boolean refused;
 
     /** -1: for ever. */
     long lifetimeMillis;
@@ -40,6 +41,7 @@ final class OwnHeaders {
         qos = 1;
         retained = false;
         utf8 = false;
+        refused = false;
         lifetimeMillis = -1;
         dueMillis = 0;
         priority = 0;
@@ -71,6 +73,7 @@ final class OwnHeaders {
         switch (kind) {
             case 'q' -> qos = length == 1 ? buffer.getByte(at) & 3 : 1;
             case 'r' -> retained = true;
+            case 'n' -> refused = true;
             case 'u' -> utf8 = true;
             case 'x' -> lifetimeMillis = lifetimeMillis(buffer, at, length);
             case 'd' -> dueMillis = length == Long.BYTES ? buffer.getLong(at) : 0;

@@ -4,6 +4,7 @@
 package io.mortise.kernel.delivery;
 
 import io.mortise.kernel.record.BatchBuilder;
+import io.mortise.kernel.record.OrderStamp;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AckLevel;
@@ -15,39 +16,48 @@ import io.mortise.spi.broker.Topic;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Joins what one loop appends to one partition within a turn into one batch, which gets its place
- * at the end of the turn. What a full partition refuses waits here, in order, until there is room,
- * and so does what follows a batch whose place is not known yet. Used on that loop only.
+ * Joins what one loop appends to one partition in an {@link AppendRound} into one batch. Batches
+ * wait here, in order, while the partition is full, the previous batch has no answer yet, or
+ * another loop has a waiting batch with an earlier stamp. Used on that loop only.
  */
-public final class PartitionWriter {
+final class PartitionWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionWriter.class);
     private static final int FULL_BYTES = 256 * 1024;
     private static final int FIRST_BYTES = 1024;
 
     private final LoopTurn turn;
+    private final AppendRound round;
+    private final PartitionOrder order;
     private final Topic topic;
     private final int index;
     private final int fullBytes;
     private final BatchBuilder builder = new BatchBuilder();
     private final ArrayDeque<PendingBatch> blocked = new ArrayDeque<>();
     private final List<Runnable> waiting = new ArrayList<>();
-    private final Runnable atEnd = this::flush;
+
     private final Runnable answered = this::answered;
     private final Placement placement = new Placement();
     private @Nullable PendingBatch open;
     private int expectedBytes = FIRST_BYTES;
-    private boolean dirty;
+    private int rank;
+    private boolean awaitsPartition;
     private long delayMillis;
 
     /** Writes to partition {@code index} of {@code topic}. */
-    public PartitionWriter(LoopTurn turn, Topic topic, int index) {
-        this.turn = turn;
+    PartitionWriter(AppendRound round, Topic topic, int index) {
+        this.turn = round.turn();
+        this.round = round;
+        this.order = round.order().of(topic, index);
         this.topic = topic;
         this.index = index;
         this.fullBytes = Math.min(FULL_BYTES, maxBatchBytes(topic));
@@ -81,17 +91,17 @@ public final class PartitionWriter {
     }
 
     /** Partition number. */
-    public int index() {
+    int index() {
         return index;
     }
 
     /** Whether appends wait for room; then do not bring more before {@link #whenOpen}. */
-    public boolean blocked() {
+    boolean blocked() {
         return !blocked.isEmpty();
     }
 
     /** Runs {@code task} once on the loop when nothing waits any more. */
-    public void whenOpen(Runnable task) {
+    void whenOpen(Runnable task) {
         waiting.add(task);
     }
 
@@ -119,7 +129,8 @@ public final class PartitionWriter {
      * @param callback told once, on the loop, never before this returns
      * @param sequenced told of the record's place before {@code callback}
      */
-    public void append(
+    void append(
+            PublishSequence sequence,
             long timestampMillis,
             byte[] key,
             int keyFrom,
@@ -134,10 +145,14 @@ public final class PartitionWriter {
         int most =
                 BatchBuilder.maxRecordBytes(
                         Math.max(0, keyLength), valueLength, headers.readableBytes());
-        if (open != null && builder.sizeBytes() + most > fullBytes) {
-            flush();
+        while ((open != null && builder.sizeBytes() + most > fullBytes)
+                || sequence.nextRank(round.number(), this) >= OrderStamp.MAX_RANK) {
+            round.flush();
         }
+        rank = Math.max(rank, sequence.nextRank(round.number(), this));
+        sequence.appended(round.number(), this, rank);
         PendingBatch batch = open();
+        builder.rank(rank);
         int delta =
                 builder.append(
                         timestampMillis, key, keyFrom, keyLength, value, headers, headerCount);
@@ -148,39 +163,57 @@ public final class PartitionWriter {
     private PendingBatch open() {
         PendingBatch batch = open;
         if (batch == null) {
-            batch = new PendingBatch(turn.buffers().directBuffer(expectedBytes));
+            batch =
+                    new PendingBatch(
+                            turn.buffers().directBuffer(expectedBytes), order.new Ticket(rank));
             open = batch;
             builder.begin(batch.bytes);
-            if (!dirty) {
-                dirty = true;
-                turn.atEnd(atEnd);
-            }
+            round.add(this, batch.ticket);
         }
         return batch;
     }
 
-    /** Gives what was appended its place, or queues it behind what waits. */
-    void flush() {
-        dirty = false;
-        PendingBatch batch = open;
-        if (batch == null) {
-            return;
-        }
+    /** Stamps the open batch and appends it, or queues it behind those that wait. */
+    void submitOpenBatch(long stamp) {
+        PendingBatch batch = Objects.requireNonNull(open);
         open = null;
-        int size = builder.finish();
+        rank = 0;
+        int size = builder.finishStamped(stamp);
         expectedBytes = Math.clamp(2L * Integer.highestOneBit(size), FIRST_BYTES, FULL_BYTES);
         if (!blocked.isEmpty()) {
             blocked.add(batch);
+            batch.ticket.park(retryOn(batch.ticket));
         } else if (!submit(batch)) {
             blocked.add(batch);
             turn.blocked(this);
         }
     }
 
-    /**
-     * @return false if the batch must wait, for an answer or for room
-     */
+    /** Returns false if the batch must wait: for its turn, for an answer or for room. */
     private boolean submit(PendingBatch batch) {
+        Runnable retry = retryOn(batch.ticket);
+        if (!batch.ticket.awaitTurn(retry)) {
+            return false;
+        }
+        awaitsPartition = !tryAppend(batch);
+        if (awaitsPartition) {
+            batch.ticket.park(retry);
+        }
+        return !awaitsPartition;
+    }
+
+    private Runnable retryOn(PartitionOrder.Ticket ticket) {
+        return () -> executeOrLeave(this::retry, ticket);
+    }
+
+    /** A loop that has ended must not keep other loops from appending. Any thread. */
+    private void executeOrLeave(Runnable task, PartitionOrder.Ticket ticket) {
+        if (!turn.execute(task)) {
+            ticket.leave();
+        }
+    }
+
+    private boolean tryAppend(PendingBatch batch) {
         Lock placing = batch.placing();
         if (placing == null) {
             return ask(batch) && settle(batch);
@@ -198,27 +231,38 @@ public final class PartitionWriter {
     }
 
     private boolean ask(PendingBatch batch) {
-        return topic.append(
-                index,
-                batch.bytes,
-                Partition.Origin.BROKER,
-                batch.wantsDurable() ? AckLevel.DURABLE : AckLevel.SEQUENCED,
-                turn.loop(),
-                batch.wantsDurable() ? batch : null,
-                placement,
-                answered);
+        try {
+            return topic.append(
+                    index,
+                    batch.bytes,
+                    Partition.Origin.BROKER,
+                    batch.wantsDurable() ? AckLevel.DURABLE : AckLevel.SEQUENCED,
+                    turn.loop(),
+                    batch.wantsDurable() ? batch : null,
+                    placement,
+                    answered);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // The ticket must leave its queue in any case.
+            String message = "cannot append to topic '" + topic.name() + "' partition " + index;
+            LOG.error("Publishes are refused: {}", message, e);
+            placement.refused(new Refusal(Reason.INTERNAL_ERROR, message));
+            return true;
+        }
     }
 
     /** Does as the answer says; returns false if the partition is full. */
     private boolean settle(PendingBatch batch) {
         Refusal refusal = placement.refusal();
         if (refusal == null) {
-            batch.sequenced(topic, index, placement.baseOffset());
+            long baseOffset = placement.baseOffset();
+            batch.ticket.appended(placement.endOffset());
+            round.addCallback(() -> batch.sequenced(topic, index, baseOffset));
         } else if (refusal.reason() == Reason.BUSY) {
-            topic.onCapacity(index, turn.loop(), this::retry);
+            topic.onCapacity(index, task -> executeOrLeave(task, batch.ticket), this::resume);
             return false;
         } else {
-            batch.fail(turn.loop(), refusal);
+            batch.ticket.leave();
+            round.addCallback(() -> batch.fail(turn.loop(), refusal));
         }
         return true;
     }
@@ -237,22 +281,26 @@ public final class PartitionWriter {
         }
         if (settle(batch)) {
             blocked.remove();
-            retry();
+            resume();
         }
     }
 
     private void retry() {
-        while (!blocked.isEmpty()) {
-            if (!submit(blocked.element())) {
-                return;
-            }
+        if (blocked() && !awaitsPartition) {
+            resume();
+        }
+    }
+
+    private void resume() {
+        awaitsPartition = false;
+        while (blocked() && submit(blocked.element())) {
             blocked.remove();
         }
-        turn.open(this);
-        List<Runnable> tasks = List.copyOf(waiting);
-        waiting.clear();
-        for (Runnable task : tasks) {
-            task.run();
+        if (!blocked()) {
+            turn.open(this);
+            waiting.forEach(round::addCallback);
+            waiting.clear();
         }
+        round.runCallbacks();
     }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.locks.Lock;
 /** One batch on its way into a partition, and who wants to hear of it. */
 final class PendingBatch implements Partition.AppendCallback {
     final ByteBuf bytes;
+    final PartitionOrder.Ticket ticket;
     private final List<PublishCallback> atSequenced = new ArrayList<>(0);
     private final List<PublishCallback> atDurable = new ArrayList<>(0);
     private final List<SequencedListener> listeners = new ArrayList<>(0);
@@ -29,7 +30,8 @@ final class PendingBatch implements Partition.AppendCallback {
     private @Nullable Lock placing;
 
     /** Takes {@code bytes}. */
-    PendingBatch(ByteBuf bytes) {
+    PendingBatch(ByteBuf bytes, PartitionOrder.Ticket ticket) {
+        this.ticket = ticket;
         this.bytes = bytes;
     }
 

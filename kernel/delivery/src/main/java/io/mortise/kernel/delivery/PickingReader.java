@@ -68,6 +68,16 @@ public final class PickingReader implements LogCursor.Reader {
         return cursor.end();
     }
 
+    /** Returns true while a read is in progress. */
+    public boolean reading() {
+        return cursor.reading();
+    }
+
+    /** Returns true if reads have been failing for several seconds. */
+    public boolean isUnavailable() {
+        return cursor.isUnavailable();
+    }
+
     /**
      * Makes one step, as far as records are taken. Within a run of the loop.
      *
@@ -94,7 +104,7 @@ public final class PickingReader implements LogCursor.Reader {
         owner.beginRun();
         boolean more = show(batches);
         owner.endRun();
-        if (more) {
+        if (more || next < 0) {
             picker.goOn(); // otherwise who has no room says when there is
         }
     }
@@ -126,6 +136,9 @@ public final class PickingReader implements LogCursor.Reader {
             owner.walk().walk(batches, source, next, owner.nowMillis(), bookmark, choice, visitor);
             if (!refused && next >= 0 && next < end) {
                 picker.gone(next, end); // compacted, or nobody can read it
+            }
+            if (refused) {
+                cursor.keepRest(batches, next, owner.services().readAhead());
             }
             stepBytes = refused ? LogReader.STEP_BYTES : Math.min(2 * stepBytes, MOST_STEP_BYTES);
             return !refused;

@@ -24,8 +24,7 @@ import java.util.Objects;
 /**
  * Publishes for the sessions of one tenant on one loop: checks, finds the place, encodes, and joins
  * what one turn brings for one partition. A publish to a topic that is being created waits for it
- * without holding up others; messages of one publisher to one address keep their order. Used on
- * that loop.
+ * without holding up other clients; the messages of one client keep their order. Used on that loop.
  */
 public final class Publisher {
     private static final int PLACEMENTS = 4096;
@@ -75,6 +74,10 @@ public final class Publisher {
             byte @Nullable [] exactlyOnce,
             @Nullable PublishCallback callback,
             @Nullable SequencedListener sequenced) {
+        if (who.sequence().isWaiting()) {
+            defer(new Publish(who, message, exactlyOnce, callback, sequenced));
+            return;
+        }
         Address address = message.address();
         int slot = slot(address);
         Placement place = placements[slot];
@@ -96,6 +99,21 @@ public final class Publisher {
         route(publish, slot, version);
     }
 
+    /** Queues a publish behind the client's earlier ones. Its topic is created in the meantime. */
+    private void defer(Publish publish) {
+        Publishing who = publish.who();
+        Address address = publish.message().address();
+        Refusal refusal = PublishRules.address(services, who, address);
+        if (refusal != null) {
+            turn.loop().execute(() -> publish.refuse(refusal));
+            return;
+        }
+        byte[] bytes = address.bytes();
+        int end = AddressMapping.levelEnd(bytes, 0, bytes.length);
+        TopicRoute route = routes.find(new String(bytes, 0, end, UTF_8), who);
+        who.sequence().defer(who, () -> goOn(publish, route));
+    }
+
     private static int slot(Address address) {
         return address.hashCode() * 0x9E3779B9 >>> 20; // of 4 096
     }
@@ -114,6 +132,7 @@ public final class Publisher {
             }
             case CREATING -> {
                 route.waiting.add(publish);
+                publish.who().sequence().hold();
                 publish.who().stalled();
             }
             case UNSTORED -> unstored(publish);
@@ -143,6 +162,7 @@ public final class Publisher {
             write(place, publish);
         } else {
             int partition = place.writer.index();
+            publish.who().sequence().hold();
             marks.before(
                     turn,
                     topic,
@@ -153,6 +173,7 @@ public final class Publisher {
                             listener.entered(topic, partition, generation);
                         }
                         write(place, publish);
+                        publish.who().sequence().release();
                     });
         }
     }
@@ -209,6 +230,7 @@ public final class Publisher {
             sequenced = both;
         }
         writer.append(
+                who.sequence(),
                 now,
                 place.address.bytes(),
                 place.keyFrom,
@@ -257,6 +279,7 @@ public final class Publisher {
         Publish publish = route.waiting.poll();
         while (publish != null) {
             goOn(publish, route);
+            publish.who().sequence().release();
             publish.who().resumed();
             publish = route.waiting.poll();
         }

@@ -17,6 +17,9 @@ public interface Publishing extends Security.Client {
     /** Its client id in UTF-8 where readers must know whose message it is, or null. */
     byte @Nullable [] origin();
 
+    /** Returns the order of the client's publishes; the same object at each call. */
+    PublishSequence sequence();
+
     /** More publishes had better wait until {@link #resumed}; calls are counted. */
     void stalled();
 

@@ -9,6 +9,7 @@ import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.HeaderCursor;
 import io.mortise.kernel.record.HeaderEncoder;
+import io.mortise.kernel.record.OrderStamp;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.kernel.routing.AddressBuffer;
 import io.mortise.kernel.routing.TopicNames;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -36,6 +38,7 @@ public final class RecordView implements StoredMessage {
     /** Property that carries a record key which is no part of the address. */
     public static final String KEY_PROPERTY = "record-key";
 
+    private static final char ORIGINAL_OFFSET = 's';
     private static final int[] NO_IDENTIFIERS = {};
     private static final int ATTACHMENT_KINDS = 16;
     private static final long MILLIS_PER_SECOND = 1000;
@@ -51,6 +54,8 @@ public final class RecordView implements StoredMessage {
     private long offset;
     private long visibleAt;
     private long timestampMillis;
+    private long orderStamp;
+    private long batchMaxTimestamp;
     private int keyIndex;
     private int keyLength;
     private boolean keyInAddress;
@@ -82,6 +87,8 @@ public final class RecordView implements StoredMessage {
         offset = cursor.offset();
         visibleAt = offset;
         timestampMillis = cursor.timestampMillis();
+        orderStamp = cursor.orderStamp();
+        batchMaxTimestamp = cursor.batchMaxTimestamp();
         keyIndex = cursor.keyIndex();
         keyLength = cursor.keyLength();
         valueIndex = cursor.valueIndex();
@@ -121,6 +128,8 @@ public final class RecordView implements StoredMessage {
         offset = copy.offset;
         visibleAt = offset;
         timestampMillis = copy.timestampMillis;
+        orderStamp = OrderStamp.NONE;
+        batchMaxTimestamp = timestampMillis;
         keyIndex = 0;
         keyLength = copy.keyLength;
         keyInAddress = copy.keyInAddress;
@@ -160,17 +169,36 @@ public final class RecordView implements StoredMessage {
         if (!keyInAddress) {
             HeaderEncoder.write(all, KEY_PROPERTY, bytes(keyIndex, keyLength));
         }
+        int count = keyInAddress ? headerCount : headerCount + 1;
+        if (orderStamp != OrderStamp.NONE && reserved(ORIGINAL_OFFSET) == null) {
+            HeaderEncoder.write(
+                    all,
+                    HeaderNames.RESERVED_PREFIX + ORIGINAL_OFFSET,
+                    Unpooled.copyLong(offset).array());
+            count++;
+        }
         ByteBuf out = Unpooled.buffer();
         BatchBuilder builder = new BatchBuilder();
         builder.begin(out, brokerBuilt ? BatchFormat.BROKER_BUILT : 0);
+        builder.rank((int) (orderStamp & OrderStamp.MAX_RANK));
         builder.append(
                 timestampMillis,
                 Unpooled.wrappedBuffer(address().bytes()),
                 valueLength < 0 ? null : payload(),
                 all,
-                keyInAddress ? headerCount : headerCount + 1);
-        builder.finish();
+                count);
+        if (orderStamp == OrderStamp.NONE) {
+            builder.finish();
+        } else {
+            builder.finishStamped(orderStamp);
+        }
         return out;
+    }
+
+    /** Returns the offset that the record had before {@link #alone} first copied it. */
+    public long originalOffset() {
+        ByteBuf original = reserved(ORIGINAL_OFFSET);
+        return original == null ? offset : original.getLong(0);
     }
 
     private void loadOwnHeaders() {
@@ -228,6 +256,24 @@ public final class RecordView implements StoredMessage {
      */
     public long visibleAt() {
         return visibleAt;
+    }
+
+    /** Returns the record's {@link OrderStamp}. */
+    public long orderStamp() {
+        return orderStamp;
+    }
+
+    /**
+     * Returns the key by which stored records of different partitions are merged: the stamp, or
+     * else the time of the batch. A time in the future sorts first, or it would block its
+     * partition.
+     */
+    public long mergeKey() {
+        if (orderStamp != OrderStamp.NONE) {
+            return orderStamp;
+        }
+        boolean plausible = batchMaxTimestamp > 0 && batchMaxTimestamp <= nowMillis;
+        return plausible ? OrderStamp.ofMillis(batchMaxTimestamp) : OrderStamp.NONE;
     }
 
     void committedAt(long marker) {
@@ -289,6 +335,21 @@ public final class RecordView implements StoredMessage {
             }
         }
         return true;
+    }
+
+    /** Returns true if the queue was full when the message was published, and refused it. */
+    public boolean isRefusedBy(String queue) {
+        if (!own.refused) {
+            return false;
+        }
+        byte[] name = queue.getBytes(UTF_8);
+        headerCursor.reset(buffer, headersIndex, headersEnd, headerCount);
+        while (nextReserved('n')) {
+            if (Arrays.equals(name, bytes(headerCursor.valueIndex(), headerCursor.valueLength()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether its lifetime is over. */
@@ -373,14 +434,19 @@ public final class RecordView implements StoredMessage {
             return null;
         }
         headerCursor.reset(buffer, headersIndex, headersEnd, headerCount);
+        return nextReserved(letter)
+                ? buffer.slice(headerCursor.valueIndex(), Math.max(0, headerCursor.valueLength()))
+                : null;
+    }
+
+    private boolean nextReserved(char letter) {
         while (headerCursor.next()) {
             if (OwnHeaders.is(headerCursor)
                     && buffer.getByte(headerCursor.nameIndex() + 2) == letter) {
-                int length = Math.max(0, headerCursor.valueLength());
-                return buffer.slice(headerCursor.valueIndex(), length);
+                return true;
             }
         }
-        return null;
+        return false;
     }
 
     /** All of it, for a reader without a loop. */

@@ -19,6 +19,9 @@ public interface Subscriber {
      */
     boolean keepsPosition();
 
+    /** Returns true if the feed may have messages that the subscriber must get in append order. */
+    boolean readsInOrder(Feed feed);
+
     /**
      * Offers a live message.
      *

@@ -32,6 +32,7 @@ final class TopicRoutes implements Topics.TopicListener {
     private final DeliveryServices services;
     private final TenantId tenant;
     private final LoopTurn turn;
+    private final AppendRound round;
     private final Publisher publisher;
     private final Map<String, TopicRoute> routes = new HashMap<>();
     private final Map<TopicId, PartitionWriter[]> writers = new HashMap<>();
@@ -41,6 +42,7 @@ final class TopicRoutes implements Topics.TopicListener {
         this.services = services;
         this.tenant = tenant;
         this.turn = turn;
+        this.round = new AppendRound(turn, services.order());
         this.publisher = publisher;
     }
 
@@ -98,7 +100,7 @@ final class TopicRoutes implements Topics.TopicListener {
         if (of == null || of.length != topic.partitionCount()) {
             of = new PartitionWriter[topic.partitionCount()];
             for (int i = 0; i < of.length; i++) {
-                of[i] = new PartitionWriter(turn, topic, i);
+                of[i] = new PartitionWriter(round, topic, i);
             }
             writers.put(topic.id(), of);
         }

@@ -162,6 +162,11 @@ final class CatchUpWorld {
         }
 
         @Override
+        public boolean readsInOrder(Feed feed) {
+            return false;
+        }
+
+        @Override
         public void goOn() {
             scheduler.execute(this::step);
         }

@@ -27,7 +27,8 @@ final class PartitionWriterTest {
     private final MemoryTopics.MemoryTopic topic = topics.add("t", 1);
     private final LoopTurn turn =
             new LoopTurn(scheduler::execute, new UnpooledByteBufAllocator(false, true));
-    private final PartitionWriter writer = new PartitionWriter(turn, topic, 0);
+    private final PartitionWriter writer =
+            new PartitionWriter(new AppendRound(turn, new AppendOrder(new FakeClock())), topic, 0);
     private final List<String> told = new ArrayList<>();
 
     PartitionWriterTest() {
@@ -39,6 +40,7 @@ final class PartitionWriterTest {
         for (String key : keys) {
             byte[] bytes = key.getBytes(UTF_8);
             writer.append(
+                    new PublishSequence(),
                     1,
                     bytes,
                     0,

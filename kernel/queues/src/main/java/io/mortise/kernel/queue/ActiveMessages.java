@@ -12,6 +12,8 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
  * The active messages of one queue in one partition: those that wait, are with consumers or are not
  * due. What a message has beyond its offset ({@link MessageAttributes}) is remembered only where it
@@ -118,11 +120,15 @@ final class ActiveMessages extends MessageSource {
             die(record.offset(), DeathReason.EXPIRED);
         } else if (!atOnce) {
             await(record.offset(), record.startMillis());
+            lines.of(Math.min(record.priority(), options().maxPriority())).arrived(record);
         }
     }
 
     /** Whether nothing waits before a message that has just come. */
     private boolean atOnce() {
+        if (queue().isFifo()) {
+            return queue().limits().ready() == 0 && !dispatcher().isSearching() && !queue().full();
+        }
         boolean first =
                 options().maxPriority() == 0 ? lines.size() == 0 : queue().limits().ready() == 0;
         return first && !queue().full();
@@ -146,6 +152,7 @@ final class ActiveMessages extends MessageSource {
         if (order != null) {
             order.await(offset);
         }
+
         lines.of(messageAttributes == null ? 0 : messageAttributes.priority(offset))
                 .add(offset, startMillis);
         dispatcher().waits(this);
@@ -185,10 +192,19 @@ final class ActiveMessages extends MessageSource {
     void dropOldest() {
         ReadyQueue oldest = lines.oldest(made());
         if (oldest != null) {
-            long offset = oldest.first();
-            oldest.remove(offset);
-            die(offset, DeathReason.OVERFLOW);
+            trim(oldest, oldest.first());
         }
+    }
+
+    /** Drops the queue's first message, or returns false if the queue is within its limit. */
+    private boolean trim(ReadyQueue from, long offset) {
+        if (!queue().limits().overflows()) {
+            dispatcher().goOn();
+            return false;
+        }
+        from.remove(offset);
+        die(offset, DeathReason.OVERFLOW);
+        return true;
     }
 
     /** Nobody is to have a message that neither waits nor is with a consumer. */
@@ -222,6 +238,16 @@ final class ActiveMessages extends MessageSource {
     }
 
     @Override
+    void collect(int minPriority, List<ReadyQueue> into) {
+        lines.collect(minPriority, into);
+    }
+
+    @Override
+    boolean isSearching() {
+        return backlog.progress().isCatchingUp();
+    }
+
+    @Override
     boolean step(boolean hands) {
         boolean more = backlog.progress().catchUp();
         return lines.step(hands) || more;
@@ -239,6 +265,9 @@ final class ActiveMessages extends MessageSource {
             from.remove(record.offset());
             die(record.offset(), DeathReason.EXPIRED);
             return true;
+        }
+        if (hands && dispatcher().isTrimming()) {
+            return trim(from, record.offset());
         }
         if (hands && order != null && !order.frees(record)) {
             if (record.offset() == from.first()) {

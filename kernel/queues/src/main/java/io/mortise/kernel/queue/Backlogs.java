@@ -54,6 +54,11 @@ final class Backlogs {
         return null;
     }
 
+    /** Returns true if the queue reads a partition. Does not wake it. */
+    boolean contains(PartitionKey key) {
+        return busy.containsKey(key) || resting.stream().anyMatch(it -> it.key().equals(key));
+    }
+
     /** The same, but null where it rests. */
     @Nullable Backlog busy(PartitionKey key) {
         return busy.get(key);

@@ -118,6 +118,16 @@ final class DeadLetters extends MessageSource {
     }
 
     @Override
+    void collect(int minPriority, List<ReadyQueue> into) {
+        into.add(line);
+    }
+
+    @Override
+    boolean isSearching() {
+        return false;
+    }
+
+    @Override
     boolean step(boolean hands) {
         return hands && line.step(true);
     }
@@ -129,6 +139,11 @@ final class DeadLetters extends MessageSource {
 
     @Override
     boolean take(ReadyQueue from, RecordView record, boolean hands) {
+        if (hands && queue().dispatcher().mayHaveExpiredBefore(record)) {
+            queue().dispatcher().goOn();
+            dispatcher().goOnAfterPause();
+            return false;
+        }
         boolean taken = hands && dispatcher().consumers().hand(this, record);
         if (taken) {
             from.remove(record.offset());

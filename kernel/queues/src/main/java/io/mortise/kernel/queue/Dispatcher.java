@@ -3,28 +3,38 @@
 
 package io.mortise.kernel.queue;
 
+import io.mortise.kernel.delivery.BacklogMerge;
+import io.mortise.kernel.delivery.RecordView;
 import io.mortise.spi.Refusal;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Brings a queue's messages that wait and its consumers together; active and dead messages have a
  * dispatcher each. Used on the lane.
  */
 final class Dispatcher {
+    private static final long PAUSE_NANOS = 1_000_000;
+
     private final QueueReader queue;
     private final Consumers consumers;
 
     /** Those that have something to do. */
     private final ArrayDeque<MessageSource> waiting = new ArrayDeque<>(1);
 
+    private final BacklogMerge merge;
     private boolean scheduled;
+    private boolean pausing;
+    private boolean trimming;
 
     Dispatcher(QueueReader queue, Consumers consumers) {
         this.queue = queue;
         this.consumers = consumers;
+        this.merge = new BacklogMerge(queue.lane().delivery(), queue, this::goOn);
     }
 
     Consumers consumers() {
@@ -48,6 +58,7 @@ final class Dispatcher {
     void forget(MessageSource source) {
         if (source.listed) {
             waiting.remove(source);
+            goOnIfWaiting();
         }
     }
 
@@ -80,28 +91,112 @@ final class Dispatcher {
         }
     }
 
+    /** Hands out what waits after a moment. */
+    void goOnAfterPause() {
+        if (!pausing) {
+            pausing = true;
+            queue.lane()
+                    .later(
+                            () -> {
+                                pausing = false;
+                                goOn();
+                            },
+                            PAUSE_NANOS);
+        }
+    }
+
     private void pump() {
         scheduled = false;
         if (queue.ended()) {
             return;
         }
-        queue.lane().delivery().beginRun();
-        queue.lane().delivery().touched(queue);
-        int highest = highest();
-        boolean more = false;
-        for (int i = waiting.size(); i > 0; i--) {
-            MessageSource next = waiting.remove(); // the others' turn comes first next time
-            next.listed = false;
-            boolean hands = next.top() >= highest && consumers.room() && !queue.full();
-            more |= next.step(hands);
-            waits(next);
-        }
+        queue.lane().delivery().beginBacklogRun(queue);
+        boolean more = queue.isFifo() ? dispatchInOrder() : stepEach(true);
         queue.lane().delivery().endRun();
         if (more) {
             goOn();
         } else if (nothingReady()) {
             consumers.answer();
         }
+    }
+
+    /** Lets each source search its log, expire messages and, if {@code delivers}, hand out. */
+    private boolean stepEach(boolean delivers) {
+        int highest = highest();
+        boolean more = false;
+        for (int i = waiting.size(); i > 0; i--) {
+            MessageSource next = waiting.remove(); // the others' turn comes first next time
+            next.listed = false;
+            more |=
+                    next.step(
+                            delivers && next.top() >= highest && consumers.room() && !queue.full());
+            waits(next);
+        }
+        return more;
+    }
+
+    private boolean dispatchInOrder() {
+        merge.reset();
+        trimming = waiting.peek() instanceof ActiveMessages && queue.limits().overflows();
+        boolean searching = hasSeveralSources() && isSearching();
+        int priority = highest();
+        boolean more = false;
+        if (!searching && (trimming || (consumers.room() && !queue.full()))) {
+            more = merge.run(lines(trimming ? 0 : priority));
+        }
+        long ready = queue.limits().ready();
+        more |= stepEach(false);
+        return more
+                || ready != queue.limits().ready()
+                || (searching && !isSearching())
+                || highest() != priority;
+    }
+
+    private List<ReadyQueue> lines(int minPriority) {
+        List<ReadyQueue> lines = new ArrayList<>(waiting.size());
+        waiting.forEach(source -> source.collect(minPriority, lines));
+        return lines;
+    }
+
+    boolean hasSeveralSources() {
+        return waiting.size() > 1;
+    }
+
+    /** Returns true if a partition may have earlier messages than those that are known. */
+    boolean isSearching() {
+        for (MessageSource each : waiting) {
+            if (each.isSearching()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns true if messages are being read to be dropped, because the queue is over its limit.
+     */
+    boolean isTrimming() {
+        return trimming;
+    }
+
+    /** Returns true if no other line's message must leave before this one. */
+    boolean isNext(ReadyQueue line, RecordView record) {
+        return !queue.isFifo() || merge.admits(line, record);
+    }
+
+    void firstMessageChanged() {
+        merge.reset();
+    }
+
+    /**
+     * Returns true if a dead letter must wait, because partitions expire messages independently.
+     */
+    boolean mayHaveExpiredBefore(RecordView dead) {
+        return queue.options().messageTtlMillis() >= 0
+                && queue.isFifo()
+                && (isSearching()
+                        || lines(0).stream()
+                                .anyMatch(line -> line.mayHaveExpiredBefore(dead.mergeKey())));
     }
 
     private boolean nothingReady() {

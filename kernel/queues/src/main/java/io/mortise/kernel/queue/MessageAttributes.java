@@ -45,7 +45,7 @@ final class MessageAttributes {
     void remember(QueueLimits limits, RecordView record) {
         long offset = record.offset();
         if (limits.limited()) { // both, so that neither is missed when the other is asked for
-            arrivals.put(offset, limits.arrival());
+            arrivals.put(offset, limits.arrival(record.orderStamp()));
             sizes.put(offset, record.payloadBytes());
         }
         int priority = Math.min(record.priority(), limits.maxPriority());

@@ -9,6 +9,8 @@ import io.mortise.spi.queue.DeathReason;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
  * Messages of one queue and partition that one kind of consumers gets: active ones, or dead ones.
  * Used on the lane.
@@ -33,6 +35,12 @@ abstract class MessageSource {
 
     /** The highest priority of what waits. */
     abstract int top();
+
+    /** Adds the lines of a priority and above that have messages. */
+    abstract void collect(int minPriority, List<ReadyQueue> into);
+
+    /** Returns true if older records of the partition still have to be searched for messages. */
+    abstract boolean isSearching();
 
     /**
      * Makes a step.

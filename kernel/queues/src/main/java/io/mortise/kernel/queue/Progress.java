@@ -108,6 +108,11 @@ final class Progress {
         return behind != null;
     }
 
+    /** Returns true if it is behind in a partition that can be read. */
+    boolean isCatchingUp() {
+        return behind != null && !behind.isUnavailable();
+    }
+
     /** What was looked at: {@link #looked}, and perhaps a part of a transaction there. */
     LogPosition position() {
         if (behind != null) {

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.queue;
 
+import io.mortise.kernel.record.OrderStamp;
 import io.mortise.spi.queue.QueueCounts;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueOptions.Overflow;
@@ -48,9 +49,11 @@ final class QueueLimits {
         return options.maxPriority();
     }
 
-    /** Rises from one message to the next. */
-    long arrival() {
-        return ++arrivals;
+    /** Returns a number that orders a new message among all others: its stamp, if it has one. */
+    long arrival(long stamp) {
+        long arrival = stamp == OrderStamp.NONE ? arrivals + 1 : stamp;
+        arrived(arrival);
+        return arrival;
     }
 
     /** An earlier process came so far. */

@@ -161,7 +161,25 @@ final class QueueReader implements CatchUpReader.Taker {
         return lane.delivery().nowMillis();
     }
 
+    /**
+     * Returns true if messages leave in append order. Queues over a topic and queues that are
+     * ordered by key promise no order across partitions, and take them in turn.
+     */
+    boolean isFifo() {
+        return source == null && !options().orderedByKey();
+    }
+
+    @Override
+    public String toString() {
+        return "queue '" + spec.name() + "'";
+    }
+
     // As the feeds see it.
+
+    @Override
+    public boolean readsInOrder(Feed feed) {
+        return isFifo() && backlogs.contains(feed.key());
+    }
 
     @Override
     public boolean judgesLifetimes() {
@@ -385,7 +403,10 @@ final class QueueReader implements CatchUpReader.Taker {
     private boolean isNew(Backlog backlog, RecordView record) {
         long offset = record.offset();
         boolean again = record.visibleAt() != offset && backlog.active().inFlight().has(offset);
-        return !again && !backlog.progress().beforeStart(offset) && filters.own(backlog, record);
+        return !again
+                && !record.isRefusedBy(spec.name())
+                && !backlog.progress().beforeStart(offset)
+                && filters.own(backlog, record);
     }
 
     @Override
@@ -409,11 +430,29 @@ final class QueueReader implements CatchUpReader.Taker {
         dispatcher().goOn();
     }
 
+    /**
+     * Called when a partition has a new first message, which reads in progress must not overtake.
+     */
+    void firstMessageChanged() {
+        if (dispatcher != null) {
+            dispatcher.firstMessageChanged();
+        }
+        if (deadDesk != null) {
+            deadDesk.firstMessageChanged();
+        }
+    }
+
     /** Drops the oldest messages while there are too many. */
     void trim() {
         while (limits().overflows()) {
             ActiveMessages oldest = dispatcher().oldest();
             if (oldest == null) {
+                return;
+            }
+            if (oldest.oldestArrival() == OffsetTable.NONE
+                    && isFifo()
+                    && dispatcher().hasSeveralSources()) {
+                goOn(); // They arrived before the limit was set, so their order has to be read.
                 return;
             }
             oldest.dropOldest();

@@ -3,10 +3,13 @@
 
 package io.mortise.kernel.queue;
 
+import io.mortise.kernel.delivery.BacklogMerge;
 import io.mortise.kernel.delivery.PickingReader;
 import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.timer.TimerWheel;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,11 +17,14 @@ import org.jspecify.annotations.Nullable;
  * Messages of one source and priority that wait, in their order. They are read from the log when
  * somebody may take them, or to see how old the first one is. Used on the lane.
  */
-final class ReadyQueue implements PickingReader.Picker, Timed {
+final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picker, Timed {
     private final MessageSource source;
     private final Offsets waiting;
     private @Nullable PickingReader picking;
     private boolean hands;
+
+    /** Null unless the messages are stragglers, whose offsets are not in order. */
+    private @Nullable StragglerOrder stragglers;
 
     /** No message that waits has an offset above. */
     private long last;
@@ -29,6 +35,8 @@ final class ReadyQueue implements PickingReader.Picker, Timed {
 
     /** When the first may have waited for too long, where there is a limit. */
     private int timer = TimerWheel.NONE;
+
+    private long timerMillis;
 
     ReadyQueue(MessageSource source, Offsets waiting) {
         this.source = source;
@@ -46,7 +54,14 @@ final class ReadyQueue implements PickingReader.Picker, Timed {
 
     /** The first that waits, or -1. */
     long first() {
-        return waiting.next(0);
+        return stragglers == null ? waiting.next(0) : stragglers.next(0);
+    }
+
+    /** Called after a new message was added, to save reading it again for its key. */
+    void arrived(RecordView record) {
+        if (waiting.size() == 1 && first() == record.offset()) {
+            nextIs(record);
+        }
     }
 
     /**
@@ -62,7 +77,12 @@ final class ReadyQueue implements PickingReader.Picker, Timed {
         }
         last = behind || first && waiting.size() == 1 ? offset : last;
         source.waiting(1, source.sizeBytes(offset));
-        if (first) {
+        if (stragglers != null) {
+            stragglers.added(offset);
+        }
+        if (first || stragglers != null) {
+            nextIsUnknown();
+            source.queue().firstMessageChanged();
             disarm();
             if (startMillis >= 0) {
                 see(offset, startMillis);
@@ -106,11 +126,12 @@ final class ReadyQueue implements PickingReader.Picker, Timed {
 
     /** Since when the first waits; -1 if that has to be looked up. */
     long oldestMillis() {
-        return !waiting.isEmpty() && waiting.next(0) == seen ? seenMillis : -1;
+        return !waiting.isEmpty() && first() == seen ? seenMillis : -1;
     }
 
     /** The first was read, and goes on waiting. */
     void see(RecordView record) {
+        nextIs(record);
         see(record.offset(), record.startMillis());
         source.queue().intake().sample(record);
     }
@@ -120,7 +141,8 @@ final class ReadyQueue implements PickingReader.Picker, Timed {
         seenMillis = startMillis;
         long ttl = source.ttlMillis();
         if (ttl >= 0 && timer == TimerWheel.NONE) {
-            timer = source.queue().lane().times().add(startMillis + ttl, this, 0);
+            timerMillis = startMillis + ttl;
+            timer = source.queue().lane().times().add(timerMillis, this, 0);
         }
     }
 
@@ -129,6 +151,14 @@ final class ReadyQueue implements PickingReader.Picker, Timed {
         boolean late = timer == TimerWheel.NONE && source.ttlMillis() >= 0;
         return (late || source.queue().statistics().asks() && oldestMillis() < 0)
                 && !waiting.isEmpty();
+    }
+
+    /** Returns true if a message before {@code key} may have exceeded the queue's time to live. */
+    boolean mayHaveExpiredBefore(long key) {
+        return hasRecords()
+                && bound() < key
+                && (timer == TimerWheel.NONE || timerMillis <= source.queue().nowMillis())
+                && !isUnavailable();
     }
 
     /** The first is to be looked at again. */
@@ -147,6 +177,41 @@ final class ReadyQueue implements PickingReader.Picker, Timed {
     }
 
     // Reading.
+
+    @Override
+    protected boolean hasRecords() {
+        return !waiting.isEmpty();
+    }
+
+    @Override
+    protected boolean reading() {
+        return picking != null && picking.reading();
+    }
+
+    @Override
+    protected boolean isUnavailable() {
+        return source.queue().lane().partition(source.key()) == null
+                || (picking != null && picking.isUnavailable());
+    }
+
+    @Override
+    public boolean step() {
+        return step(true);
+    }
+
+    /** Stragglers are older than what is left of the batch that they were copied from. */
+    @Override
+    protected boolean winsTies() {
+        return stragglers != null;
+    }
+
+    @Override
+    public String toString() {
+        Topic topic = source.queue().lane().services().topics().find(source.key().topic());
+        return topic == null
+                ? "a deleted topic"
+                : "topic '" + topic.name() + "' partition " + source.key().index();
+    }
 
     /**
      * Reads what waits, and hands it out.
@@ -168,21 +233,36 @@ final class ReadyQueue implements PickingReader.Picker, Timed {
                 return false;
             }
             picking = new PickingReader(lane.delivery(), partition, this);
+            if (source.queue().isFifo() && partition.topic().name().equals(TopicNames.STRAGGLERS)) {
+                stragglers = new StragglerOrder(waiting);
+            }
         }
         return picking.step();
     }
 
     @Override
     public long wanted(long from) {
+        if (stragglers != null) {
+            return stragglers.next(from);
+        }
         return hands ? source.next(this, from) : waiting.next(from);
     }
 
     @Override
     public boolean take(RecordView record) {
         source.queue().lane().delivery().touched(source.queue());
+        if (stragglers != null && stragglers.sort(record)) {
+            return true;
+        }
+        Dispatcher dispatcher = source.dispatcher();
+        if (source.queue().isFifo() && record.offset() != first()) {
+            goOn(); // An earlier message came back during the read.
+            return false;
+        }
         // There may be room since a read began, and nobody says so again.
-        boolean now = hands || source.dispatcher().handsOut(source);
+        boolean now = (hands || dispatcher.handsOut(source)) && dispatcher.isNext(this, record);
         boolean taken = source.take(this, record, now);
+
         if (!taken) {
             see(record);
         }

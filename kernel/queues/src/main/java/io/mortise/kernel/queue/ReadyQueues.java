@@ -6,6 +6,7 @@ package io.mortise.kernel.queue;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
@@ -79,6 +80,15 @@ final class ReadyQueues {
             }
         }
         return more;
+    }
+
+    /** Adds the lines of a priority and above that are not empty. */
+    void collect(int minPriority, List<ReadyQueue> into) {
+        for (int i = minPriority; i < lines.length; i++) {
+            if (!lines[i].isEmpty()) {
+                into.add(lines[i]);
+            }
+        }
     }
 
     /** The line whose first message came first; null if nothing waits. */

@@ -7,12 +7,8 @@ import io.mortise.spi.broker.Partition;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -25,7 +21,6 @@ public final class WaitingMessages {
     private final NamedQueue queue;
     private final QueueReader reader;
 
-    /** Highest priority first. */
     private final List<Line> lines = new ArrayList<>();
 
     /**
@@ -39,8 +34,8 @@ public final class WaitingMessages {
         }
     }
 
-    /** How far it has come with one partition and priority. */
-    private static final class Line {
+    /** A position in the messages of one partition and priority. */
+    public static final class Line {
         private final Partition partition;
         private final int priority;
         private final long end;
@@ -66,39 +61,41 @@ public final class WaitingMessages {
                 }
             }
         }
-        lines.sort(Comparator.comparingInt(line -> -line.priority));
     }
 
-    /**
-     * The next that still wait: those of the highest priority, from its partitions in turn.
-     *
-     * @return up to {@code most} messages, all of one priority; empty at the end
-     */
-    public CompletionStage<List<Run>> next(int most) {
-        return queue.ask(Runnable::run, reply -> reply.complete(choose(most), null));
+    /** Returns a line for each partition and priority that has messages. */
+    public List<Line> lines() {
+        return List.copyOf(lines);
     }
 
-    private List<Run> choose(int most) {
-        Map<Line, List<Long>> chosen = new LinkedHashMap<>();
-        while (chosen.isEmpty() && !lines.isEmpty()) {
-            int priority = lines.getFirst().priority;
-            var turns = new ArrayDeque<Line>();
-            lines.stream().takeWhile(line -> line.priority == priority).forEach(turns::add);
-            int count = 0;
-            while (count < most && !turns.isEmpty()) {
-                Line line = turns.remove();
-                if (advance(line)) {
-                    chosen.computeIfAbsent(line, _ -> new ArrayList<>()).add(line.next - 1);
-                    turns.add(line);
-                    count++;
-                }
-            }
-            lines.removeIf(line -> line.next >= line.end);
-        }
-        List<Run> runs = new ArrayList<>();
-        chosen.forEach(
-                (line, offsets) -> runs.add(new Run(line.partition, line.priority, offsets)));
-        return runs;
+    /** Returns up to {@code max} further messages of a line; none at its end. */
+    public CompletionStage<Run> next(Line line, int max) {
+        return queue.ask(
+                Runnable::run,
+                reply -> {
+                    List<Long> offsets = new ArrayList<>();
+                    while (offsets.size() < max && advance(line)) {
+                        offsets.add(line.next - 1);
+                    }
+                    reply.complete(new Run(line.partition, line.priority, offsets), null);
+                });
+    }
+
+    /** Returns the runs without the messages that have stopped waiting. */
+    public CompletionStage<List<Run>> stillWaiting(List<Run> runs) {
+        return queue.ask(
+                Runnable::run,
+                reply -> reply.complete(runs.stream().map(this::stillWaiting).toList(), null));
+    }
+
+    private Run stillWaiting(Run run) {
+        ActiveMessages active = active(run.partition());
+        Offsets waiting =
+                active == null ? new Offsets() : active.lines().of(run.priority()).waiting();
+        return new Run(
+                run.partition(),
+                run.priority(),
+                run.offsets().stream().filter(waiting::contains).toList());
     }
 
     /** Moves behind the line's next message; false if it has none. */

@@ -176,6 +176,13 @@ final class QueueModel implements ModelTransactions.Outcome {
         finish();
     }
 
+    /**
+     * Returns true if nothing in this run may change the order in which messages were published.
+     */
+    boolean isFifo() {
+        return plain && !ordered && transactions == null;
+    }
+
     long latestMillis() {
         latestMillis = Math.max(latestMillis, world.clock.wallMillis());
         return latestMillis;
@@ -416,6 +423,9 @@ final class QueueModel implements ModelTransactions.Outcome {
         }
         assertThat(last.got.stream().map(it -> -Math.min(it.priority, maxPriority)).toList())
                 .isSorted();
+        if (isFifo()) {
+            assertThat(last.got.stream().map(it -> it.number).toList()).isSorted();
+        }
         last.consumer.acknowledgeUpTo(Long.MAX_VALUE);
         undertaker.consumer.acknowledgeUpTo(Long.MAX_VALUE);
         assertEmpty(1);

@@ -9,6 +9,7 @@ import io.mortise.kernel.delivery.DeliveryLoops;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.LoopTurn;
 import io.mortise.kernel.delivery.MemoryTopics;
+import io.mortise.kernel.delivery.PublishSequence;
 import io.mortise.kernel.delivery.Publisher;
 import io.mortise.kernel.delivery.Publishing;
 import io.mortise.kernel.delivery.RetainedSink;
@@ -68,6 +69,8 @@ final class QueueWorld {
     int minIndexedRecords = 2;
 
     private Publisher publisher;
+    private DeliveryServices services;
+    private Someone client;
 
     QueueWorld() {
         registry = start();
@@ -81,7 +84,9 @@ final class QueueWorld {
     }
 
     private QueueRegistry start() {
-        QueueRegistry made = new QueueRegistry(services(), metrics);
+        services = services();
+        client = new Someone();
+        QueueRegistry made = new QueueRegistry(services, metrics);
         boolean[] started = new boolean[1];
         made.start().thenRun(() -> started[0] = true);
         run(200);
@@ -92,7 +97,7 @@ final class QueueWorld {
     }
 
     private Publisher publisher() {
-        return new DeliveryLoops(services())
+        return new DeliveryLoops(services)
                 .publisher(
                         TenantId.DEFAULT,
                         new LoopTurn(loop, buffers),
@@ -182,7 +187,7 @@ final class QueueWorld {
             List<Header> headers,
             @Nullable PublishCallback callback) {
         publisher.publish(
-                new Someone(),
+                client,
                 new Message(
                         Address.of(address),
                         Unpooled.copiedBuffer(payload, UTF_8),
@@ -237,6 +242,13 @@ final class QueueWorld {
     }
 
     private static final class Someone implements Publishing {
+        private final PublishSequence sequence = new PublishSequence();
+
+        @Override
+        public PublishSequence sequence() {
+            return sequence;
+        }
+
         @Override
         public Principal principal() {
             return Principal.ANONYMOUS;

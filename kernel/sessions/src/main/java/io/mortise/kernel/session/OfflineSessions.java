@@ -6,6 +6,7 @@ package io.mortise.kernel.session;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.LoopContext;
 import io.mortise.kernel.delivery.LoopContexts;
+import io.mortise.kernel.delivery.PublishSequence;
 import io.mortise.kernel.delivery.Publishing;
 import io.mortise.kernel.delivery.SingleMessage;
 import io.mortise.kernel.state.StateLog;
@@ -380,7 +381,12 @@ final class OfflineSessions {
     }
 
     /** Publishes for a client that is gone. */
-    record WillPublisher(Principal principal, String host, String id) implements Publishing {
+    record WillPublisher(Principal principal, String host, String id, PublishSequence sequence)
+            implements Publishing {
+        WillPublisher(Principal principal, String host, String id) {
+            this(principal, host, id, new PublishSequence());
+        }
+
         @Override
         public byte @Nullable [] origin() {
             return null;

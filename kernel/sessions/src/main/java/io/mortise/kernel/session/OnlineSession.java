@@ -34,14 +34,15 @@ import io.mortise.spi.security.Principal;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
 /**
  * One connected session. Live messages come from the feeds; where the receiver cannot take one, or
- * its window is full, the session falls back to a {@link CatchUpReader} for that partition and
- * joins again when that has caught up. Used on its loop.
+ * its window is full, the session falls back to a {@link CatchUpReader} for that partition. Later
+ * messages of other partitions then get readers too, until all have caught up. Used on its loop.
  */
 final class OnlineSession
         implements Session, ClientSubscriber, CatchUpReader.Taker, ClientPublisher.Client {
@@ -50,6 +51,8 @@ final class OnlineSession
     interface EndListener {
         void ended(OnlineSession session, End end);
     }
+
+    private static final Refusal CLOSED = new Refusal(Reason.NOT_READY, "the connection has ended");
 
     private final SessionHost host;
     private final EndListener endListener;
@@ -71,7 +74,7 @@ final class OnlineSession
     private final InboundPublishes inbound;
     private final RetainedDelivery retained;
     private final Subscribing subscribing;
-    private final Redelivery redelivery;
+    private final NotedDeliveries noted;
     private final PositionSaver saver;
     private final SharedSubscriptions shared;
     private final SessionGauges.Connected counted;
@@ -105,9 +108,9 @@ final class OnlineSession
         this.inbound =
                 new InboundPublishes(host, context, journal, publisher, resumed, this::letGo);
         this.subscriptions = new SessionSubscriptions(this, context.delivery);
-        this.outgoing = new Outgoing(this, receiver, host.counters(), journal, inFlight, resumed);
-        this.places = new ReadingPlaces(this, subscriptions, resumed, journal, inFlight);
-        this.redelivery = new Redelivery(this, inFlight);
+        this.noted = new NotedDeliveries(this, inFlight, journal);
+        this.outgoing = new Outgoing(receiver, host.counters(), journal, inFlight, noted, resumed);
+        this.places = new ReadingPlaces(this, subscriptions, resumed, journal);
         this.retained = new RetainedDelivery(this, journal, inFlight);
         this.shared = new SharedSubscriptions(this, host.groups(), inFlight);
         this.saver = new PositionSaver(this, places, resumed, journal, host.tables());
@@ -161,6 +164,16 @@ final class OnlineSession
     @Override
     public boolean keepsPosition() {
         return journal.kept();
+    }
+
+    @Override
+    public boolean readsInOrder(Feed feed) {
+        return subscriptions.mayHold(feed.topic());
+    }
+
+    @Override
+    public String toString() {
+        return "client '" + id() + "'";
     }
 
     SessionRequest request() {
@@ -217,7 +230,7 @@ final class OnlineSession
 
     /** Whether messages of its groups may be delivered now. */
     boolean takes() {
-        return started && !closed && !blocked() && redelivery.done();
+        return started && !closed && !blocked() && noted.redelivered();
     }
 
     // Publishing.
@@ -283,7 +296,7 @@ final class OnlineSession
         }
         countSubscriptions();
         places.takeUp(host.tables().newest(tenant()));
-        redelivery.takeUp(resumed);
+        noted.takeUp(resumed);
         goOn();
     }
 
@@ -304,14 +317,29 @@ final class OnlineSession
 
     @Override
     public void subscribe(List<Subscription> asked, SubscribeCallback callback) {
-        subscribing.subscribe(asked, callback);
-        countSubscriptions();
+        changeSubscriptions(
+                () -> subscribing.subscribe(asked, callback),
+                () -> callback.completed(Collections.nCopies(asked.size(), CLOSED)));
     }
 
     @Override
     public void unsubscribe(List<AddressFilter> filters, UnsubscribeCallback callback) {
-        subscribing.unsubscribe(filters, callback);
-        countSubscriptions();
+        changeSubscriptions(
+                () -> subscribing.unsubscribe(filters, callback),
+                () -> callback.completed(Collections.nCopies(filters.size(), false), CLOSED));
+    }
+
+    private void changeSubscriptions(Runnable change, Runnable ifClosed) {
+        publisher.runInOrder(
+                this,
+                () -> {
+                    if (closed) {
+                        context.turn.execute(ifClosed);
+                    } else {
+                        change.run();
+                        countSubscriptions();
+                    }
+                });
     }
 
     /** Tells the gauges how many there are now. */
@@ -333,15 +361,12 @@ final class OnlineSession
         }
         saver.matched(feed);
         if (!places.allLive() && places.behind(feed)) {
+            places.backlogGrew();
             goOn();
             return;
         }
         boolean taken =
-                started
-                        && redelivery.done()
-                        && retained.done()
-                        && !blocked()
-                        && !outgoing.needsReservation(record, target);
+                started && places.allLive() && noted.redelivered() && retained.done() && !blocked();
         if (!taken || !outgoing.deliver(record, target, feed, false)) {
             LogPosition next = early ? feed.position() : record.position();
             long qos0Next = early ? record.offset() : Math.max(next.offset(), feed.sequenced());
@@ -406,11 +431,12 @@ final class OnlineSession
         if (closed || blocked() || !started) {
             return;
         }
-        context.delivery.beginRun();
-        context.delivery.touched(this);
-        redelivery.run();
-        if (redelivery.done() && !blocked()) {
-            retained.run();
+        context.delivery.beginBacklogRun(this);
+        noted.run();
+        if (noted.redelivered() && !blocked()) {
+            if (noted.done()) {
+                retained.run();
+            }
             if (retained.done()) {
                 catchUp();
             }
@@ -437,14 +463,12 @@ final class OnlineSession
     public Outcome take(CatchUpReader reader, RecordView record, Target target) {
         saver.matched(reader.feed());
         Target begun = begun(target, reader.feed(), record);
-        return begun == null ? Outcome.DONE : outgoing.take(reader, record, begun);
-    }
-
-    @Override
-    public boolean reserve(CatchUpReader reader, RecordView record, Target target) {
-        saver.matched(reader.feed());
-        Target begun = begun(target, reader.feed(), record);
-        return begun == null || outgoing.reserve(reader, record, begun);
+        if (begun == null) {
+            return Outcome.DONE;
+        }
+        return places.merge().admits(reader, record)
+                ? outgoing.take(reader, record, begun)
+                : Outcome.WAIT;
     }
 
     /** Leaves out the subscriptions that are newer than the record; null if all are. */
@@ -484,7 +508,7 @@ final class OnlineSession
     }
 
     private void goOnIfBehind() {
-        if (!places.allLive() || !redelivery.done() || !retained.done()) {
+        if (!places.allLive() || !noted.done() || !retained.done()) {
             goOn();
         }
         shared.goOn();

@@ -6,9 +6,7 @@ package io.mortise.kernel.session;
 import io.mortise.kernel.delivery.CatchUpReader;
 import io.mortise.kernel.delivery.CatchUpReader.Outcome;
 import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.RecordView;
-import io.mortise.kernel.delivery.Reservation;
 import io.mortise.kernel.delivery.Target;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Receiver;
@@ -21,26 +19,27 @@ final class Outgoing {
     /** QoS 0 messages further behind than this are dropped. */
     private static final long MOST_QOS0_BEHIND = 10_000;
 
-    private final OnlineSession session;
     private final Receiver receiver;
     private final SessionCounters counters;
     private final Journal journal;
     private final InFlight inFlight;
+    private final NotedDeliveries noted;
     private final long cutOffAtMillis;
     private boolean blocked;
 
     Outgoing(
-            OnlineSession session,
             Receiver receiver,
             SessionCounters counters,
             Journal journal,
             InFlight inFlight,
+            NotedDeliveries noted,
             ResumedState resumed) {
-        this.session = session;
+
         this.receiver = receiver;
         this.counters = counters;
         this.journal = journal;
         this.inFlight = inFlight;
+        this.noted = noted;
         this.cutOffAtMillis = resumed.cutOffAtMillis();
     }
 
@@ -56,11 +55,6 @@ final class Outgoing {
         return was;
     }
 
-    /** Whether its identifier must be noted before it is delivered. */
-    boolean needsReservation(RecordView record, Target target) {
-        return journal.kept() && quality(record, target) == 2;
-    }
-
     private static int quality(RecordView record, Target target) {
         return Math.min(record.publishedQos(), target.maximumQos());
     }
@@ -71,6 +65,12 @@ final class Outgoing {
      */
     boolean deliver(RecordView record, Target target, Feed feed, boolean again) {
         int qos = quality(record, target);
+        if (qos == 2 && journal.kept()) {
+            return noted.add(feed.key(), record, target);
+        }
+        if (!noted.done()) {
+            return false;
+        }
         boolean retainFlag = target.retainAsPublished() && record.publishedRetained();
         if (qos == 0) {
             return hand(record.present(0, retainFlag, false, 0, target.identifiers()));
@@ -113,50 +113,8 @@ final class Outgoing {
                 return Outcome.DONE;
             }
         }
-        if (needsReservation(record, target)) {
-            return takeReserved(reader, record, target);
-        }
+
         boolean again = record.timestampMillis() <= cutOffAtMillis;
         return deliver(record, target, reader.feed(), again) ? Outcome.DONE : Outcome.WAIT;
-    }
-
-    private Outcome takeReserved(CatchUpReader reader, RecordView record, Target target) {
-        Reservation head = reader.reserved().peek();
-        if (head == null || head.offset() != record.offset()) {
-            return reserve(reader, record, target) ? Outcome.RESERVED : Outcome.WAIT;
-        }
-        if (!head.durable()) {
-            return Outcome.RESERVED;
-        }
-        int id = head.identifier();
-        boolean retainFlag = target.retainAsPublished() && record.publishedRetained();
-        if (!hand(record.present(2, retainFlag, false, id, target.identifiers()))) {
-            return Outcome.WAIT;
-        }
-        inFlight.state(inFlight.find(id), InFlight.SENT);
-        reader.reserved().remove();
-        return Outcome.DONE;
-    }
-
-    /** See {@link CatchUpReader.Taker#reserve}. */
-    boolean reserve(CatchUpReader reader, RecordView record, Target target) {
-        if (!needsReservation(record, target) || inFlight.full()) {
-            return false;
-        }
-        PartitionKey partition = reader.feed().key();
-        int id = inFlight.add(InFlight.RESERVED, 2, partition, record);
-        Reservation reservation = new Reservation(record.offset(), id);
-        reader.reserve(record, reservation);
-        journal.note(
-                SessionEvents.outbound(id, InFlight.SENT, 2, partition, record.position()),
-                refusal -> {
-                    if (refusal == null) {
-                        reservation.confirm();
-                        session.goOn();
-                    } else {
-                        session.fail(refusal);
-                    }
-                });
-        return true;
     }
 }

@@ -3,12 +3,12 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.BacklogMerge;
 import io.mortise.kernel.delivery.CatchUpReader;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.Reservation;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +22,6 @@ import java.util.Set;
  * behind, the feed's own place in all others. Used on its loop.
  */
 final class ReadingPlaces {
-    /** Bounds the memory of a session that is behind in many partitions. */
-    private static final int MAX_CONCURRENT_READS = 16;
 
     /** A session that has searched thousands of partitions does not keep room for their readers. */
     private static final int SHRINK_FACTOR = 16;
@@ -32,11 +30,13 @@ final class ReadingPlaces {
     private final SessionSubscriptions subscriptions;
     private final ResumedState resumed;
     private final Journal journal;
-    private final InFlight inFlight;
+
     private final ArrayList<CatchUpReader> readers = new ArrayList<>(0);
     private Map<Feed, CatchUpReader> readersByFeed = new HashMap<>();
     private int peakReaders;
-    private int nextReader;
+
+    /** Null while the session has never been behind. */
+    private @Nullable BacklogMerge merge;
 
     /**
      * What the session's log says. Positions in partitions without a feed are all explicit here.
@@ -47,13 +47,12 @@ final class ReadingPlaces {
             OnlineSession session,
             SessionSubscriptions subscriptions,
             ResumedState resumed,
-            Journal journal,
-            InFlight inFlight) {
+            Journal journal) {
         this.session = session;
         this.subscriptions = subscriptions;
         this.resumed = resumed;
         this.journal = journal;
-        this.inFlight = inFlight;
+
         this.saved = resumed.positions();
     }
 
@@ -71,8 +70,16 @@ final class ReadingPlaces {
         return readersByFeed.containsKey(feed);
     }
 
+    /** Called when a feed offers a message that the session leaves to an existing reader. */
+    void backlogGrew() {
+        if (readers.size() > 1) {
+            merge().reset();
+        }
+    }
+
     private void add(CatchUpReader reader) {
         readers.add(reader);
+        merge().reset();
         readersByFeed.put(reader.feed(), reader);
         peakReaders = Math.max(peakReaders, readers.size());
     }
@@ -105,11 +112,6 @@ final class ReadingPlaces {
             } else if (position != null) {
                 saved.explicit().put(partition, position);
             }
-        }
-        if (readers.size() > MAX_CONCURRENT_READS) {
-            // Short connections must not always search the same partitions first.
-            long now = session.context().delivery.services().clock().wallMillis();
-            nextReader = Math.floorMod(now, readers.size());
         }
     }
 
@@ -230,26 +232,12 @@ final class ReadingPlaces {
     }
 
     /**
-     * Lets each reader make a step, until the receiver is full.
+     * Reads the partitions in append order until the receiver is full.
      *
      * @return whether another round is worth making at once
      */
     boolean step() {
-        boolean more = false;
-        int reads = 0;
-        for (int i = 0; i < readers.size(); i++) {
-            reads += readers.get(i).reading() ? 1 : 0;
-        }
-        for (int i = 0;
-                i < readers.size() && reads < MAX_CONCURRENT_READS && !session.blocked();
-                i++) {
-            nextReader = nextReader >= readers.size() ? 0 : nextReader;
-            CatchUpReader reader = readers.get(nextReader++);
-            if (!reader.reading()) {
-                more |= reader.step();
-                reads += reader.reading() ? 1 : 0;
-            }
-        }
+        boolean more = !readers.isEmpty() && merge().run(readers);
         readers.removeIf(this::over);
         if (readers.size() < peakReaders / SHRINK_FACTOR) {
             readers.trimToSize();
@@ -257,6 +245,13 @@ final class ReadingPlaces {
             peakReaders = readers.size();
         }
         return more;
+    }
+
+    BacklogMerge merge() {
+        if (merge == null) {
+            merge = new BacklogMerge(session.context().delivery, session, session::goOn);
+        }
+        return merge;
     }
 
     private boolean over(CatchUpReader reader) {
@@ -279,17 +274,14 @@ final class ReadingPlaces {
                     }
                     return unwanted || over(reader);
                 });
+        if (!readers.isEmpty()) {
+            session.goOn(); // They may have been waiting for a reader that has ended.
+        }
     }
 
-    /** What it had reserved is never delivered. */
     private void drop(CatchUpReader reader) {
         readersByFeed.remove(reader.feed());
         reader.end();
-        for (Reservation reservation : reader.reserved()) {
-            journal.note(SessionEvents.completed(reservation.identifier()));
-            inFlight.remove(inFlight.find(reservation.identifier()));
-        }
-        reader.reserved().clear();
     }
 
     /** Ends all; the places are no longer known then. */

@@ -113,12 +113,14 @@ class PublishingTest {
     void publishesWaitForTheirTopicWithoutHoldingUpOthers() {
         world.topics.add("old", 1);
         Client subscriber = world.subscribed("s", "#", 1);
+        Client other = world.connected("other");
         publisher.publish("new/a", "1", 1);
         publisher.publish("new/a", "2", 1);
         publisher.publish("old", "3", 1);
+        other.publish("old", "other", 1);
         assertThat(publisher.session().publishable()).isFalse();
         world.run(100);
-        assertThat(subscriber.payloads()).containsExactly("3", "1", "2");
+        assertThat(subscriber.payloads()).containsExactly("other", "1", "2", "3");
         assertThat(publisher.session().publishable()).isTrue();
         assertThat(publisher.publishable).isEqualTo(1);
     }

@@ -37,16 +37,18 @@ class SubscriberTest {
     }
 
     @Test
-    void qos0GoesAheadOfDurability() {
+    void qos0GoesAheadOfDurabilityButOvertakesNothing() {
         Client subscriber = world.connected("s");
         world.topics.add("t", 1);
         subscriber.subscribe("t", 1);
-        publisher.publish("t", "slow", 1);
+        publisher.publish("t/unsubscribed", "ignored", 1);
         publisher.publish("t", "fast", 0);
+        publisher.publish("t", "slow", 1);
+        publisher.publish("t", "last", 0);
         world.scheduler.runReady();
         assertThat(subscriber.payloads()).containsExactly("fast");
         world.run(10);
-        assertThat(subscriber.payloads()).containsExactly("fast", "slow");
+        assertThat(subscriber.payloads()).containsExactly("fast", "slow", "last");
     }
 
     @Test
@@ -154,7 +156,7 @@ class SubscriberTest {
     }
 
     @Test
-    void whatWasReservedForASubscriptionThatWentIsGivenBack() {
+    void qos2MessagesWithAnIdentifierAreCompletedAfterAnUnsubscribe() {
         world.topics.add("t", 1);
         Client kept = world.connected("c", false, 3600, 3);
         kept.full = true;
@@ -171,7 +173,7 @@ class SubscriberTest {
             publisher.publish("u", "u" + i, 1);
         }
         world.run(200);
-        assertThat(kept.payloads()).containsExactly("u0", "u1", "u2", "u3", "u4");
+        assertThat(kept.payloads()).containsExactly("0", "1", "2", "u0", "u1", "u2", "u3", "u4");
     }
 
     @Test

@@ -8,55 +8,19 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 
-import io.mortise.connector.testing.ServerProcess;
-import io.mortise.connector.testing.TestTools;
-import io.mortise.spi.testing.FreePorts;
+import io.mortise.connector.testing.MosquittoServer;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
-/** A real mosquitto that keeps its sessions. */
-final class Mosquitto implements AutoCloseable {
-    private final Path folder = Files.createTempDirectory("mosquitto");
-    private final int port = FreePorts.next();
-    private ServerProcess server;
-
-    /** Takes further lines of its configuration. */
+/** A real mosquitto to which a test can publish. */
+final class Mosquitto extends MosquittoServer {
     Mosquitto(String... configuration) throws Exception {
-        Files.writeString(
-                folder.resolve("conf"),
-                """
-                listener %d 127.0.0.1
-                allow_anonymous true
-                user root
-                persistence true
-                persistence_location %s/
-                max_queued_messages 0
-                """
-                                .formatted(port, folder)
-                        + String.join("\n", configuration)
-                        + "\n");
-        server = launch();
-    }
-
-    private ServerProcess launch() throws Exception {
-        String program = TestTools.program("mosquitto", "mosquitto").toString();
-        return ServerProcess.start(
-                folder, port, List.of(program, "-c", folder.resolve("conf").toString()));
-    }
-
-    int port() {
-        return port;
-    }
-
-    String url() {
-        return "tcp://127.0.0.1:" + port;
+        super(configuration);
     }
 
     void publish(List<String> topics, List<String> payloads) {
         Mqtt5BlockingClient client =
-                Mqtt5Client.builder().serverHost("127.0.0.1").serverPort(port).buildBlocking();
+                Mqtt5Client.builder().serverHost("127.0.0.1").serverPort(port()).buildBlocking();
         client.connect();
         for (int i = 0; i < topics.size(); i++) {
             client.publishWith()
@@ -66,19 +30,5 @@ final class Mosquitto implements AutoCloseable {
                     .send();
         }
         client.disconnect();
-    }
-
-    void stop() throws Exception {
-        server.close();
-    }
-
-    void restart() throws Exception {
-        server = launch();
-    }
-
-    @Override
-    public void close() throws Exception {
-        server.close();
-        ServerProcess.delete(folder);
     }
 }

@@ -146,10 +146,13 @@ final class DeadLetters {
                 found.queues().stream()
                         .filter(queue -> Deaths.isCycle(headers, queue))
                         .collect(Collectors.toUnmodifiableSet());
-        Targets targets = found.without(cycling, host);
-        if (!targets.accept()) {
-            then.accept(false);
-            return;
+        Targets targets = found.without(cycling, host).admitted();
+        if (!targets.refusing().isEmpty()) {
+            if (targets.queues().isEmpty() || target.untilRouted()) {
+                then.accept(false);
+                return;
+            }
+            targets.refusing().forEach(queue -> host.warnings().deadLetterRefused(queue.name()));
         }
         String key = letter.keys().all().getFirst();
         host.histories().remember(host.table(), targets, name, key, properties, payload);

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.Delay;
@@ -16,16 +18,19 @@ import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Publisher;
 import io.mortise.spi.queue.QueueOptions.Overflow;
 import io.mortise.spi.record.Header;
+import io.mortise.spi.record.HeaderNames;
 import io.mortise.spi.runtime.Clock;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Where a message to one exchange with one routing key is appended.
@@ -38,6 +43,8 @@ import java.util.concurrent.CompletionStage;
  * @param queues that get it; one that none gets may still be for other protocols
  * @param bounded those of them that refuse messages when they are full
  * @param mortal names of those where one dies at once when they are full, to go elsewhere
+ * @param refusing full queues that it was routed to and that do not get it
+ * @param toQuorum whether it was routed to a quorum queue
  * @param origin exchange and routing key, as the log has them
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -49,6 +56,8 @@ public record Targets(
         Set<String> queues,
         List<DeclaredQueue> bounded,
         List<String> mortal,
+        List<DeclaredQueue> refusing,
+        boolean toQuorum,
         byte[] origin) {
 
     /**
@@ -64,6 +73,7 @@ public record Targets(
         List<Address> delayed = new ArrayList<>(0);
         List<DeclaredQueue> bounded = new ArrayList<>(0);
         List<String> mortal = new ArrayList<>(0);
+        boolean toQuorum = false;
         boolean isRead = exchange.name().equals(Exchange.AMQ_TOPIC);
         for (String name : route.queues()) {
             if (shared != null && route.byFilter().contains(name) && host.reads(name)) {
@@ -72,6 +82,7 @@ public record Targets(
                 (route.delayed().contains(name) ? delayed : addresses).add(host.addressOf(name));
             }
             DeclaredQueue queue = host.queue(name);
+            toQuorum |= queue != null && queue.isQuorum();
             if (queue != null && queue.settings().options().overflow() == Overflow.REFUSE) {
                 bounded.add(queue);
             }
@@ -91,12 +102,14 @@ public record Targets(
                 route.queues(),
                 List.copyOf(bounded),
                 List.copyOf(mortal),
+                List.of(),
+                toQuorum,
                 InboundMapping.origin(exchange.name(), key));
     }
 
-    /** Whether a queue gets the message. */
+    /** Returns true if the message was routed to a queue, even a full one. */
     public boolean routed() {
-        return !queues.isEmpty();
+        return !queues.isEmpty() || !refusing.isEmpty();
     }
 
     /** How often it is appended. */
@@ -104,17 +117,36 @@ public record Targets(
         return addresses.size() + delayed.size();
     }
 
-    /** Whether every queue takes it now. */
-    public boolean accept() {
-        for (int i = 0; i < bounded.size(); i++) {
-            if (!bounded.get(i).queue().accepts()) {
-                return false;
-            }
+    /** Returns these targets with the queues that are full now moved to {@link #refusing}. */
+    public Targets admitted() {
+        List<DeclaredQueue> full =
+                bounded.isEmpty()
+                        ? List.of()
+                        : bounded.stream().filter(it -> !it.queue().accepts()).toList();
+        if (full.isEmpty()) {
+            return this;
         }
-        return true;
+        Set<String> left = new HashSet<>(queues);
+        Set<Address> ofFull = new HashSet<>();
+        for (DeclaredQueue queue : full) {
+            left.remove(queue.name());
+            ofFull.add(Addresses.ofQueue(queue.name()));
+        }
+        Predicate<Address> needed = it -> !ofFull.contains(it) && (chosen || !left.isEmpty());
+        return new Targets(
+                addresses.stream().filter(needed).toList(),
+                chosen,
+                delayed.stream().filter(needed).toList(),
+                remembering,
+                left,
+                bounded.stream().filter(it -> left.contains(it.name())).toList(),
+                mortal,
+                full,
+                toQuorum,
+                origin);
     }
 
-    /** Completes when {@link #accept} knows of every message that was safe before this call. */
+    /** Completes when {@link #admitted} knows of every message that was safe before this call. */
     public CompletionStage<Void> counted() {
         return CompletableFuture.allOf(
                 bounded.stream()
@@ -141,6 +173,8 @@ public record Targets(
                 Set.copyOf(left),
                 bounded.stream().filter(it -> !excluded.contains(it.name())).toList(),
                 mortal.stream().filter(it -> !excluded.contains(it)).toList(),
+                refusing,
+                toQuorum,
                 origin);
     }
 
@@ -173,6 +207,15 @@ public record Targets(
 
     private List<Header> headers(BasicProperties properties, @Nullable RoutingKeys keys) {
         List<Header> headers = InboundMapping.headers(origin, properties);
+        if (!refusing.isEmpty()) {
+            headers = new ArrayList<>(headers);
+            for (DeclaredQueue queue : refusing) {
+                headers.add(
+                        new Header(
+                                HeaderNames.REFUSED_BY,
+                                queue.queue().spec().name().getBytes(UTF_8)));
+            }
+        }
         return keys == null ? headers : keys.addTo(headers);
     }
 

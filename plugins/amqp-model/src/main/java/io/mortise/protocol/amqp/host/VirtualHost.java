@@ -83,6 +83,8 @@ public final class VirtualHost {
     private final KeyedSerializer serializer = new KeyedSerializer();
     private final RecentMessages histories = new RecentMessages();
     private final Streams streams;
+    private final DeliveryWarnings warnings;
+    private final AutoDeletions autoDeletions = new AutoDeletions();
 
     private final AtomicBoolean swept = new AtomicBoolean();
     private final AtomicBoolean started = new AtomicBoolean();
@@ -103,6 +105,7 @@ public final class VirtualHost {
         this.traffic = traffic;
         this.tenant = tenant;
         this.name = VirtualHosts.name(tenant);
+        this.warnings = new DeliveryWarnings(name);
         this.queues = context.queues();
         Topics topics = context.broker().topics();
         this.filters = new BoundFilters(tenant, topics, table);
@@ -133,6 +136,14 @@ public final class VirtualHost {
     /** What exchanges remember for queues that are bound later. */
     public RecentMessages histories() {
         return histories;
+    }
+
+    public DeliveryWarnings warnings() {
+        return warnings;
+    }
+
+    public AutoDeletions autoDeletions() {
+        return autoDeletions;
     }
 
     /** The logs of queues of type stream. */
@@ -358,9 +369,21 @@ public final class VirtualHost {
                                                 forget(queue, executor).thenApply(_ -> messages)));
     }
 
+    /** Deletes a queue because its last consumer or its connection has gone. */
+    public CompletionStage<?> deleteAutomatically(
+            DeclaredQueue queue, boolean ifUnused, Executor executor) {
+        boolean mayDeleteExchanges =
+                table.bindingsTo(queue.name()).stream()
+                        .map(binding -> table.exchange(binding.source()))
+                        .anyMatch(source -> source != null && source.autoDelete());
+        return autoDeletions.run(
+                queue.name(), mayDeleteExchanges, () -> delete(queue, ifUnused, false, executor));
+    }
+
     private CompletionStage<Void> forget(DeclaredQueue queue, Executor executor) {
         keeper.removed(queue);
-        if (!declared.remove(queue.name(), queue)) {
+        declared.remove(queue.name(), queue); // A look-up may have done that already.
+        if (declared.containsKey(queue.name())) {
             return CompletableFuture.completedFuture(null);
         }
         traffic.count(Event.QUEUE_DELETED);
@@ -376,7 +399,7 @@ public final class VirtualHost {
         List<CompletionStage<?>> ends = new ArrayList<>();
         for (DeclaredQueue queue : declared.values()) {
             if (Objects.equals(queue.owner(), owner)) {
-                ends.add(delete(queue, false, false, executor).exceptionally(_ -> 0L));
+                ends.add(deleteAutomatically(queue, false, executor));
             }
         }
         return all(ends);
@@ -399,6 +422,10 @@ public final class VirtualHost {
                         return CompletableFuture.failedFuture(refusal);
                     }
                     DeclaredQueue queue = binding.toQueue() ? queue(binding.destination()) : null;
+                    Exchange source = table.exchange(binding.source());
+                    if (source != null) {
+                        warnings.bound(source, binding, queue != null && queue.isStream());
+                    }
                     return add(binding, filters.add(binding, queue, executor), executor);
                 });
     }

@@ -240,11 +240,11 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
             if (method instanceof BasicPublish publish) { // the busiest first
                 handlers.channel().checkOpen(channel);
                 channel.content().begin(publish);
-            } else if (EarlierWork.isSeenBy(method, connection)) {
+            } else if (handlers.earlierWork().isSeenBy(method, connection)) {
                 Steps.then(
                         channel,
                         method,
-                        handlers.earlierWork().done(connection),
+                        handlers.earlierWork().done(method, connection),
                         _ -> handlers.channel().onMethod(channel, method));
             } else if (connection.underWay().any() && method instanceof ChannelClose close) {
                 closeNextTurn(channel, close);

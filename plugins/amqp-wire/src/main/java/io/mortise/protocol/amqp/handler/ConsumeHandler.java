@@ -28,6 +28,7 @@ import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.runtime.Clock;
 
+import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
 /** Consumers, and messages taken one by one (AMQP 0-9-1, 1.8.3.3 and 1.8.3.10). */
@@ -162,7 +163,7 @@ final class ConsumeHandler {
     /** A queue that is deleted by itself goes with its last consumer. */
     private static void detach(ClientConnection client, VirtualHost host, DeclaredQueue queue) {
         if (queue.detach() && queue.autoDelete()) {
-            host.delete(queue, true, false, client.loop().executor());
+            host.deleteAutomatically(queue, true, client.loop().executor());
         }
     }
 
@@ -171,8 +172,21 @@ final class ConsumeHandler {
         if (consumer != null) {
             channel.cancelled(consumer);
         }
-        if (!method.noWait()) {
-            channel.send(new BasicCancelOk(method.consumerTag()));
+        if (method.noWait()) {
+            return;
+        }
+        var answer = new BasicCancelOk(method.consumerTag());
+        ClientConnection client = channel.connection();
+        CompletionStage<?> deletion =
+                consumer == null ? null : host(client).autoDeletions().ofQueue(consumer.queue());
+        if (deletion == null) {
+            channel.send(answer);
+        } else {
+            Steps.then(
+                    channel,
+                    method,
+                    deletion.thenApplyAsync(_ -> answer, client.loop().executor()),
+                    channel::send);
         }
     }
 

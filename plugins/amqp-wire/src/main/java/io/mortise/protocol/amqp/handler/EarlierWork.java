@@ -6,9 +6,12 @@ import io.mortise.protocol.amqp.codec.method.BasicGet;
 import io.mortise.protocol.amqp.codec.method.ExchangeDeclare;
 import io.mortise.protocol.amqp.codec.method.Method;
 import io.mortise.protocol.amqp.codec.method.QueueDeclare;
+import io.mortise.protocol.amqp.host.AutoDeletions;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.protocol.amqp.session.UnderWay;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -27,9 +30,9 @@ final class EarlierWork {
     }
 
     /** Whether a method has to wait: its answer depends on what is not in the queues yet. */
-    static boolean isSeenBy(Method method, ClientConnection connection) {
+    boolean isSeenBy(Method method, ClientConnection connection) {
         if (!connection.underWay().any()) {
-            return false;
+            return deletion(method, connection) != null;
         }
         int type = method.code() >>> 16;
         return method instanceof BasicGet
@@ -38,9 +41,26 @@ final class EarlierWork {
     }
 
     /** Completes on the connection's loop when it is there. */
-    CompletionStage<Void> done(ClientConnection connection) {
+    CompletionStage<Void> done(Method method, ClientConnection connection) {
         UnderWay underWay = connection.underWay();
-        return underWay.none().thenCompose(_ -> deadLetters(connection, underWay.takeSources()));
+        CompletionStage<Void> own =
+                underWay.none().thenCompose(_ -> deadLetters(connection, underWay.takeSources()));
+        CompletionStage<?> deletion = deletion(method, connection);
+        return deletion == null
+                ? own
+                : own.runAfterBothAsync(deletion, () -> {}, connection.loop().executor());
+    }
+
+    /** Returns an automatic deletion that may remove what a method declares, or null. */
+    private @Nullable CompletionStage<?> deletion(Method method, ClientConnection connection) {
+        if (method instanceof QueueDeclare declare) {
+            return autoDeletions(connection).ofQueue(declare.queue());
+        }
+        return method instanceof ExchangeDeclare ? autoDeletions(connection).ofExchanges() : null;
+    }
+
+    private AutoDeletions autoDeletions(ClientConnection connection) {
+        return hosts.of(connection.principal().tenant()).autoDeletions();
     }
 
     private CompletionStage<Void> deadLetters(ClientConnection connection, Set<String> sources) {

@@ -66,7 +66,7 @@ final class PublishHandler {
         try {
             check(channel.connection(), method, sent);
             BasicProperties properties = withReplyQueue(channel, sent);
-            Targets targets = targets(channel.connection(), method, properties);
+            Targets targets = targets(channel.connection(), method, properties).admitted();
             channel.connection().loop().countPublish();
             channel.flow().published(body.readableBytes(), channel.confirms().isSelected());
             channel.connection().gate().published();
@@ -76,14 +76,13 @@ final class PublishHandler {
                 return;
             }
             long number = channel.confirms().isSelected() ? channel.confirms().number() : 0;
-            if (!targets.accept()) {
+            boolean refused = !targets.refusing().isEmpty();
+            PublishCallback outcome =
+                    outcomes.of(channel, method, refused ? 0 : number, targets.count());
+            if (refused) {
                 refuse(channel, method, properties, body, targets);
-                if (number > 0) {
-                    channel.confirms().complete(number, false);
-                }
-                return;
+                outcome = number == 0 ? outcome : thenNack(channel, number, targets, outcome);
             }
-            PublishCallback outcome = outcomes.of(channel, method, number, targets.count());
             if (!targets.bounded().isEmpty() && number > 0) {
                 outcome = whenCounted(channel, targets, outcome);
             }
@@ -131,14 +130,9 @@ final class PublishHandler {
      */
     CompletableFuture<Void> commit(ClientChannel channel, Transaction.Held message) {
         BasicPublish method = message.method();
-        Targets targets = targets(channel.connection(), method, message.properties());
+        Targets targets = targets(channel.connection(), method, message.properties()).admitted();
         CompletableFuture<Void> safe = new CompletableFuture<>();
-        if (!targets.accept()) {
-            refuse(channel, method, message.properties(), message.body(), targets);
-            safe.completeExceptionally(
-                    new AmqpException(ReplyCode.PRECONDITION_FAILED, "partial tx completion"));
-            return safe;
-        }
+        refuse(channel, method, message.properties(), message.body(), targets);
         int[] missing = {Math.max(1, targets.count())};
         publish(
                 channel,
@@ -153,7 +147,25 @@ final class PublishHandler {
                         safe.complete(null);
                     }
                 });
-        return safe;
+        return targets.refusing().isEmpty()
+                ? safe
+                : safe.thenRun(
+                        () -> {
+                            throw new AmqpException(
+                                    ReplyCode.PRECONDITION_FAILED, "partial tx completion");
+                        });
+    }
+
+    /** Sends basic.nack once the queues that had room have the message. */
+    private static PublishCallback thenNack(
+            ClientChannel channel, long number, Targets targets, PublishCallback outcome) {
+        int[] missing = {Math.max(1, targets.count())};
+        return refusal -> {
+            outcome.completed(refusal);
+            if (--missing[0] == 0) {
+                channel.confirms().complete(number, false);
+            }
+        };
     }
 
     /** Who waits for each confirm is refused the first message that is too many. */
@@ -169,7 +181,7 @@ final class PublishHandler {
         };
     }
 
-    /** A queue is full that says so: no queue gets the message. */
+    /** Dead-letters the message for those full queues that have reject-publish-dlx. */
     private void refuse(
             ClientChannel channel,
             BasicPublish method,
@@ -177,8 +189,8 @@ final class PublishHandler {
             ByteBuf body,
             Targets targets) {
         VirtualHost host = hosts.of(channel.connection().principal().tenant());
-        for (DeclaredQueue queue : targets.bounded()) {
-            if (queue.settings().refusedAreDead() && !queue.queue().accepts()) {
+        for (DeclaredQueue queue : targets.refusing()) {
+            if (queue.settings().refusedAreDead()) {
                 channel.connection().underWay().died(queue.name());
                 host.refused(
                         queue,
@@ -231,6 +243,11 @@ final class PublishHandler {
         BasicProperties properties = RoutingKeys.hide(sent);
         for (int i = 0; i < targets.mortal().size(); i++) {
             channel.connection().underWay().died(targets.mortal().get(i));
+        }
+        if (targets.toQuorum() && properties.has(Property.PRIORITY)) {
+            hosts.of(channel.connection().principal().tenant())
+                    .warnings()
+                    .quorumPriority(properties.number(Property.PRIORITY, 0), method.exchange());
         }
         if (targets.routed()) {
             channel.flow().count(Step.ROUTED, targets.queues().size());

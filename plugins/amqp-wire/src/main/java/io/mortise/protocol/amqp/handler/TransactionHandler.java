@@ -62,6 +62,7 @@ final class TransactionHandler {
             CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
                     .whenComplete((_, _) -> memory.forEach(Registration::close));
         }
+        channel.settling();
         for (ChannelConsumer consumer : transaction.settle()) {
             steps.add(consumer.consumer().settled().toCompletableFuture());
         }

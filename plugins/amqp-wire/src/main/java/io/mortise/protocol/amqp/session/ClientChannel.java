@@ -288,7 +288,8 @@ public final class ClientChannel {
      * wait behind a full one like the others.
      */
     public boolean hasRoom() {
-        return unsettled.pushed() < (channelPrefetch == 0 ? MAX_UNSETTLED : channelPrefetch);
+        int pushed = unsettled.pushed() + (transaction == null ? 0 : transaction.pushed());
+        return pushed < (channelPrefetch == 0 ? MAX_UNSETTLED : channelPrefetch);
     }
 
     /** A consumer has no room for a message that its queue offers. */

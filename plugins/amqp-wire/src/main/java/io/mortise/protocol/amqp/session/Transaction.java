@@ -30,6 +30,7 @@ public final class Transaction {
     private final List<Held> messages = new ArrayList<>();
     private final List<Settled> settled = new ArrayList<>();
     private long bytes;
+    private int pushed;
 
     /** A message that waits; its body is held. */
     public record Held(
@@ -64,6 +65,7 @@ public final class Transaction {
     public Settlement later(Settlement how) {
         return (consumer, queueTag, tag) -> {
             consumer.count(1); // it is not settled yet
+            pushed += consumer.isTaker() ? 0 : 1;
             settled.add(new Settled(new Delivery(tag, consumer, queueTag), how));
         };
     }
@@ -78,6 +80,11 @@ public final class Transaction {
         return settled.size();
     }
 
+    /** Returns how many of the waiting settlements still count against the channel's prefetch. */
+    int pushed() {
+        return pushed;
+    }
+
     /** Does what waits with deliveries, and says through which consumers they had come. */
     public Set<ChannelConsumer> settle() {
         Set<ChannelConsumer> touched = new LinkedHashSet<>();
@@ -87,6 +94,7 @@ public final class Transaction {
             it.how.settle(delivery.consumer(), delivery.queueTag(), delivery.tag());
             touched.add(delivery.consumer());
         }
+        pushed = 0;
         settled.clear();
         return touched;
     }
@@ -107,6 +115,7 @@ public final class Transaction {
             it.delivery.consumer().count(-1);
             back.add(it.delivery);
         }
+        pushed = 0;
         settled.clear();
         unsettled.restore(back);
     }

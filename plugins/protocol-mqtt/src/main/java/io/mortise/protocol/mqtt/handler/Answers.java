@@ -5,6 +5,7 @@ package io.mortise.protocol.mqtt.handler;
 import io.mortise.protocol.mqtt.codec.PacketType;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.mapping.ReasonMapping;
+import io.mortise.protocol.mqtt.session.AnswerQueue;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.Counters;
 import io.mortise.spi.Refusal;
@@ -34,6 +35,9 @@ final class Answers {
             kept--;
         }
         answer.begin(connection, type, packetId);
+        if (type == PacketType.PUBACK || type == PacketType.PUBREC) {
+            connection.answers().add(answer);
+        }
         return answer;
     }
 
@@ -60,12 +64,13 @@ final class Answers {
     }
 
     /** Sends PUBACK, PUBREC, PUBREL or PUBCOMP when the broker is done. */
-    static final class Answer implements PublishCallback, ReleaseCallback {
+    static final class Answer extends AnswerQueue.Node implements PublishCallback, ReleaseCallback {
         private final Answers owner;
         private @Nullable Answer next;
         private @Nullable ClientConnection connection;
         private PacketType type = PacketType.PUBACK;
         private int packetId;
+        private @Nullable Refusal outcome;
 
         private Answer(Answers owner) {
             this.owner = owner;
@@ -80,6 +85,15 @@ final class Answers {
 
         @Override
         public void completed(@Nullable Refusal refusal) {
+            outcome = refusal;
+            if (connection != null) {
+                connection.answers().complete(this);
+            }
+        }
+
+        @Override
+        protected void send() {
+            Refusal refusal = outcome;
             ClientConnection client = end();
             if (client == null || !client.isConnected()) {
                 return;

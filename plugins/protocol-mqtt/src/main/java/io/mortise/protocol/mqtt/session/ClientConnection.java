@@ -41,6 +41,7 @@ public final class ClientConnection extends OpenConnection {
     private static final int CLOSE_TICKS = 5 * ConnectionLoop.TICKS_PER_SECOND;
 
     private final ConnectionLoop loop;
+    private final AnswerQueue answers = new AnswerQueue();
     private State state = State.NEW;
     private ProtocolVersion version = ProtocolVersion.V3_1_1;
     private String clientId = "";
@@ -72,6 +73,10 @@ public final class ClientConnection extends OpenConnection {
 
     public ConnectionLoop loop() {
         return loop;
+    }
+
+    public AnswerQueue answers() {
+        return answers;
     }
 
     public State state() {

@@ -5,6 +5,7 @@ package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.RecordCopy;
 import io.mortise.kernel.delivery.RecordLookup;
 import io.mortise.kernel.delivery.RecordView;
 import io.mortise.kernel.delivery.Target;
@@ -20,23 +21,50 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Sends again what an earlier connection had in flight, in the order it was first sent and before
- * anything else, whatever became of the subscriptions ([MQTT-4.4.0-1], [MQTT-3.10.4-3]). Used on
- * the session's loop.
+ * Sends the messages whose identifiers are in the session's log, in order and before all others:
+ * those that an earlier connection had in flight, whatever became of the subscriptions
+ * ([MQTT-4.4.0-1], [MQTT-3.10.4-3]), and new QoS 2 messages once their identifiers are durable.
+ * Used on the session's loop.
  */
-final class Redelivery {
+final class NotedDeliveries {
     private static final int[] NO_IDENTIFIERS = {};
 
-    private record Entry(int id, Outbound sent) {}
+    /** Larger QoS 2 messages are read again when their identifiers are durable. */
+    private static final int MAX_COPIED_PAYLOAD_BYTES = 4096;
+
+    private static final int MAX_PENDING_BYTES = 64 * 1024;
+    private static final int UNCOPIED_BYTES = 1024;
+
+    /** {@code fresh} is null for a message of an earlier connection. */
+    private record Entry(int id, Outbound sent, @Nullable Fresh fresh) {}
+
+    /** A QoS 2 message that has never been sent. */
+    private static final class Fresh {
+        final Target target;
+        final @Nullable RecordCopy copy;
+        boolean durable;
+
+        Fresh(Target target, RecordView record) {
+            this.target = target;
+            this.copy = record.payloadBytes() <= MAX_COPIED_PAYLOAD_BYTES ? record.copy() : null;
+        }
+
+        int sizeBytes() {
+            return copy == null ? UNCOPIED_BYTES : copy.sizeBytes();
+        }
+    }
 
     private final OnlineSession session;
     private final InFlight inFlight;
+    private final Journal journal;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>(0);
     private long cutOffAtMillis;
+    private int pendingBytes;
     private boolean waiting;
     private boolean inside;
 
-    Redelivery(OnlineSession session, InFlight inFlight) {
+    NotedDeliveries(OnlineSession session, InFlight inFlight, Journal journal) {
+        this.journal = journal;
         this.session = session;
         this.inFlight = inFlight;
     }
@@ -47,7 +75,7 @@ final class Redelivery {
                 .forEach(
                         (id, sent) -> {
                             inFlight.put(id, sent);
-                            entries.add(new Entry(id, sent));
+                            entries.add(new Entry(id, sent, null));
                         });
         inFlight.resumeAfter(resumed.lastIdentifier());
         cutOffAtMillis = resumed.cutOffAtMillis();
@@ -57,16 +85,58 @@ final class Redelivery {
         return entries.isEmpty();
     }
 
+    /** Returns true if all messages of earlier connections have been sent again. */
+    boolean redelivered() {
+        return entries.isEmpty() || entries.element().fresh() != null;
+    }
+
+    /** Reserves and notes an identifier for a QoS 2 message. Returns false if it must wait. */
+    boolean add(PartitionKey partition, RecordView record, Target target) {
+        if (inFlight.full() || pendingBytes >= MAX_PENDING_BYTES) {
+            return false;
+        }
+        int id = inFlight.add(InFlight.RESERVED, 2, partition, record);
+        var fresh = new Fresh(target, record);
+        entries.add(
+                new Entry(
+                        id,
+                        new Outbound(InFlight.RESERVED, 2, partition, record.position()),
+                        fresh));
+        pendingBytes += fresh.sizeBytes();
+        journal.note(
+                SessionEvents.outbound(id, InFlight.SENT, 2, partition, record.position()),
+                refusal -> {
+                    if (refusal == null) {
+                        fresh.durable = true;
+                        session.goOn();
+                    } else {
+                        session.fail(refusal);
+                    }
+                });
+        return true;
+    }
+
+    private void removeFirst() {
+        Fresh fresh = entries.remove().fresh();
+        pendingBytes -= fresh == null ? 0 : fresh.sizeBytes();
+    }
+
     /** Sends as many as the session takes. */
     void run() {
         while (!entries.isEmpty() && !waiting && !session.blocked()) {
             Entry entry = entries.element();
+            Fresh fresh = entry.fresh();
             if (inFlight.find(entry.id()) < 0) {
-                entries.remove(); // acknowledged in the meantime
+                removeFirst(); // acknowledged in the meantime
             } else if (entry.sent().state() == InFlight.RECEIVED) {
                 release(entry);
-            } else if (inFlight.full()) {
+            } else if (fresh == null ? inFlight.full() : !fresh.durable) {
                 return;
+            } else if (fresh != null && fresh.copy != null) {
+                RecordView view = new RecordView();
+                view.load(fresh.copy, session.context().delivery.nowMillis());
+                found(entry, view);
+                view.clear();
             } else {
                 find(entry);
             }
@@ -75,7 +145,7 @@ final class Redelivery {
 
     /** The receiver has it, or it is gone for good: what is left is to finish the identifier. */
     private void release(Entry entry) {
-        entries.remove();
+        removeFirst();
         int slot = inFlight.find(entry.id());
         if (entry.sent().qos() == 2) {
             inFlight.state(slot, InFlight.RECEIVED);
@@ -165,7 +235,7 @@ final class Redelivery {
             return;
         }
         if (inFlight.find(entry.id()) < 0) {
-            entries.remove();
+            removeFirst();
         } else if (record == null || !isStill(entry, record)) {
             release(entry);
         } else {
@@ -185,18 +255,24 @@ final class Redelivery {
     private void found(Entry entry, RecordView record) {
         if (hand(entry, record)) {
             inFlight.state(inFlight.find(entry.id()), InFlight.SENT);
-            entries.remove();
+            removeFirst();
         }
     }
 
     private boolean hand(Entry entry, RecordView record) {
         Outbound sent = entry.sent();
-        Target target = session.context().delivery.target(record, session);
+        Fresh fresh = entry.fresh();
+        Target target =
+                fresh == null ? session.context().delivery.target(record, session) : fresh.target;
         boolean asPublished =
                 target != null && target.retainAsPublished() && record.publishedRetained();
         boolean retainFlag = sent.retained() != null || asPublished;
         int[] identifiers = target == null ? NO_IDENTIFIERS : target.identifiers();
-        boolean again = sent.state() == InFlight.SENT || record.timestampMillis() <= cutOffAtMillis;
+        boolean again =
+                fresh == null
+                        && (sent.state() == InFlight.SENT
+                                || record.timestampMillis() <= cutOffAtMillis);
+        session.context().delivery.touched(session);
         return session.hand(record.present(sent.qos(), retainFlag, again, entry.id(), identifiers));
     }
 

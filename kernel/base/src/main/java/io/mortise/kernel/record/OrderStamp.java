@@ -1,0 +1,64 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.record;
+
+import io.netty.buffer.ByteBuf;
+
+/**
+ * A record's position in the append order of all partitions (ADR 67). From the highest bits down, a
+ * stamp consists of milliseconds since 1970, a 13-bit counter and a 7-bit rank. Time and counter
+ * identify the round of batches that were appended together; the rank orders records within it.
+ *
+ * <p>Stamps are stored in fields that Kafka's format leaves unused: the low 48 bits of the round in
+ * the producer epoch and base sequence of a batch without a producer, and the rank in the record's
+ * attributes.
+ */
+public final class OrderStamp {
+    /** The stamp of a record that has none. It is lower than all others. */
+    public static final long NONE = 0;
+
+    /**
+     * Ranks are below this. The eighth bit stays clear, because some Kafka clients decode a
+     * record's attributes as a varint.
+     */
+    public static final int MAX_RANK = 0x7F;
+
+    private static final int RANK_BITS = 7;
+    private static final int TIME_SHIFT = 20;
+    private static final int UNSTORED_BITS = 16;
+
+    private OrderStamp() {}
+
+    /** Returns the lowest stamp of a millisecond. */
+    public static long ofMillis(long millis) {
+        return millis << TIME_SHIFT;
+    }
+
+    /** Returns the stamp of rank 0 in the round that follows {@code previous}. */
+    public static long next(long previous, long nowMillis) {
+        return Math.max((previous | MAX_RANK) + 1, ofMillis(nowMillis));
+    }
+
+    /** Returns the stamp of rank 0 in the batch at {@code index}, or {@link #NONE}. */
+    public static long ofBatch(ByteBuf batch, int index) {
+        if (!BatchFormat.brokerBuilt(batch, index) || BatchFormat.producerId(batch, index) >= 0) {
+            return NONE;
+        }
+        long stored = batch.getLong(index + BatchFormat.PRODUCER_EPOCH) >> UNSTORED_BITS;
+        if (stored == -1) {
+            return NONE;
+        }
+        // The stored bits repeat every 397 days: choose the round nearest to the batch's timestamp.
+        long reference = ofMillis(BatchFormat.maxTimestamp(batch, index)) >> RANK_BITS;
+        long distance = ((stored - reference) << UNSTORED_BITS) >> UNSTORED_BITS;
+        return Math.max(NONE, (reference + distance) << RANK_BITS);
+    }
+
+    static short producerEpochField(long stamp) {
+        return (short) (stamp >> (RANK_BITS + Integer.SIZE));
+    }
+
+    static int baseSequenceField(long stamp) {
+        return (int) (stamp >> RANK_BITS);
+    }
+}

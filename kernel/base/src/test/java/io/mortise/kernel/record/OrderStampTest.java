@@ -1,0 +1,70 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.record;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.concurrent.TimeUnit;
+
+class OrderStampTest {
+    private static final long NOW = 1_800_000_000_000L;
+
+    private static ByteBuf batch(long stamp) {
+        ByteBuf batch = Unpooled.buffer();
+        var builder = new BatchBuilder();
+        builder.begin(batch);
+        builder.rank((int) (stamp & OrderStamp.MAX_RANK));
+        builder.append(NOW, null, null, Unpooled.EMPTY_BUFFER, 0);
+        if (stamp == OrderStamp.NONE) {
+            builder.finish();
+        } else {
+            builder.finishStamped(stamp);
+        }
+        return batch;
+    }
+
+    private static RecordCursor firstRecord(ByteBuf batch) {
+        var cursor = new RecordCursor();
+        cursor.reset(batch, 0);
+        assertThat(cursor.next()).isTrue();
+        return cursor;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-190, 0, 190})
+    void aStampTakesNoBytesAndSurvivesCompaction(int daysFromTimestamp) {
+        long stamp =
+                OrderStamp.next(
+                                OrderStamp.ofMillis(
+                                        NOW + TimeUnit.DAYS.toMillis(daysFromTimestamp)),
+                                0)
+                        + 126;
+        ByteBuf batch = batch(stamp);
+        assertThat(batch.readableBytes()).isEqualTo(batch(OrderStamp.NONE).readableBytes());
+        assertThat(firstRecord(batch).orderStamp()).isEqualTo(stamp);
+
+        var rewriter = new BatchRewriter();
+        rewriter.begin(batch, 0, NOW + 1_000);
+        rewriter.keep(firstRecord(batch));
+        assertThat(firstRecord(Unpooled.wrappedBuffer(rewriter.finish())).orderStamp())
+                .isEqualTo(stamp);
+    }
+
+    @Test
+    void batchesOfEarlierReleasesHaveNoStamp() {
+        assertThat(firstRecord(batch(OrderStamp.NONE)).orderStamp()).isEqualTo(OrderStamp.NONE);
+    }
+
+    @Test
+    void stampsRiseWhenTheClockGoesBack() {
+        long first = OrderStamp.next(OrderStamp.NONE, NOW);
+        assertThat(OrderStamp.next(first, NOW - 5_000)).isGreaterThan(first + OrderStamp.MAX_RANK);
+    }
+}

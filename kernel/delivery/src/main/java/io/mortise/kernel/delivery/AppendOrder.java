@@ -1,0 +1,85 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.delivery;
+
+import io.mortise.kernel.record.OrderStamp;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.runtime.Clock;
+
+import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+
+/**
+ * The node's hybrid logical clock, which issues {@link OrderStamp}s. Issuing a stamp also enters
+ * the round's batches in their partitions' queues, so stamps never decrease within a partition, and
+ * a reader that has seen a stamp can find all earlier batches. Thread-safe.
+ */
+public final class AppendOrder {
+    private final Clock clock;
+
+    // Guarded by this. Writers and feeds keep their partition's entry alive.
+    private final Map<PartitionKey, WeakReference<PartitionOrder>> partitions = new WeakHashMap<>();
+    private final Map<TenantId, Set<FeedRunner>> runners = new HashMap<>();
+
+    private volatile long issued;
+
+    AppendOrder(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** Returns a stamp that is after all rounds so far and before the next. */
+    long issued() {
+        return issued;
+    }
+
+    /** Makes all later stamps higher than one that another process has issued. */
+    synchronized void advanceTo(long stamp) {
+        issued = Math.max(issued, stamp | OrderStamp.MAX_RANK);
+    }
+
+    synchronized PartitionOrder of(Topic topic, int index) {
+        var key = new PartitionKey(topic.id(), index);
+        WeakReference<PartitionOrder> known = partitions.get(key);
+        PartitionOrder partition = known == null ? null : known.get();
+        if (partition == null) {
+            partition = new PartitionOrder(topic, key);
+            partitions.remove(key); // The map must hold the key object that the value holds.
+            partitions.put(key, new WeakReference<>(partition));
+        }
+        return partition;
+    }
+
+    /**
+     * Returns the stamp of a new round. The caller must append or park each ticket without delay.
+     */
+    synchronized long stamp(List<PartitionOrder.Ticket> tickets) {
+        long stamp = OrderStamp.next(issued, clock.wallMillis());
+        for (int i = 0; i < tickets.size(); i++) {
+            PartitionOrder.Ticket ticket = tickets.get(i);
+            PartitionOrder partition = ticket.partition();
+            if (partition.isUnused()) {
+                runners.getOrDefault(partition.topic().tenant(), Set.of())
+                        .forEach(runner -> runner.announce(partition));
+            }
+            ticket.enqueue(stamp);
+        }
+        issued = stamp | OrderStamp.MAX_RANK;
+        return stamp;
+    }
+
+    /** Has a loop told of the first batch of each new partition, for which it may lack a feed. */
+    synchronized void register(TenantId tenant, FeedRunner runner) {
+        runners.computeIfAbsent(tenant, _ -> new LinkedHashSet<>()).add(runner);
+    }
+
+    synchronized void unregister(TenantId tenant, FeedRunner runner) {
+        runners.computeIfPresent(
+                tenant, (_, all) -> all.remove(runner) && all.isEmpty() ? null : all);
+    }
+}

@@ -1,0 +1,76 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.delivery;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The open batches of one loop, at most one for each partition. They get one {@link OrderStamp} and
+ * are appended together: at the end of the turn, when one is full, or when the ranks are used up.
+ * Used on that loop.
+ */
+final class AppendRound {
+    private final LoopTurn turn;
+    private final AppendOrder order;
+    private final List<PartitionWriter> writers = new ArrayList<>();
+    private final List<PartitionOrder.Ticket> tickets = new ArrayList<>();
+    private final ArrayDeque<Runnable> callbacks = new ArrayDeque<>();
+    private final Runnable flushTask = this::flush;
+    private long number;
+
+    AppendRound(LoopTurn turn, AppendOrder order) {
+        this.turn = turn;
+        this.order = order;
+    }
+
+    LoopTurn turn() {
+        return turn;
+    }
+
+    AppendOrder order() {
+        return order;
+    }
+
+    /** Returns a number that changes with each flush. */
+    long number() {
+        return number;
+    }
+
+    /** Adds a writer that has opened a batch. */
+    void add(PartitionWriter writer, PartitionOrder.Ticket ticket) {
+        if (writers.isEmpty()) {
+            turn.atEnd(flushTask);
+        }
+        writers.add(writer);
+        tickets.add(ticket);
+    }
+
+    void flush() {
+        if (writers.isEmpty()) {
+            return;
+        }
+        number++;
+        long stamp = order.stamp(tickets);
+        for (int i = 0; i < writers.size(); i++) {
+            writers.get(i).submitOpenBatch(stamp);
+        }
+        writers.clear();
+        tickets.clear();
+        runCallbacks();
+    }
+
+    /**
+     * Defers a callback to {@link #runCallbacks}: it may publish, and other loops may be waiting.
+     */
+    void addCallback(Runnable callback) {
+        callbacks.add(callback);
+    }
+
+    void runCallbacks() {
+        for (Runnable next = callbacks.poll(); next != null; next = callbacks.poll()) {
+            next.run();
+        }
+    }
+}

@@ -1,0 +1,161 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.delivery;
+
+import io.mortise.kernel.record.OrderStamp;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/**
+ * Offers the new records of one loop's feeds in the order of their stamps. A record waits only if
+ * one of its subscribers also reads a partition that is blocked at an earlier stamp, so a slow
+ * partition does not delay unrelated subscribers. Records without a stamp never wait. Used on that
+ * loop.
+ */
+final class FeedMerge {
+    private static final long NOT_BLOCKED = PartitionOrder.NOTHING_PENDING;
+
+    /** One feed's part in the merge. */
+    abstract static class Input {
+        /** No record that is still to be offered has a lower stamp. */
+        private long bound;
+
+        private long firstPending;
+        private long blockedAt = NOT_BLOCKED;
+
+        /** The input for which the next record had to wait. */
+        private @Nullable Input awaited;
+
+        abstract Feed feed();
+
+        /** Fixes the records of this run, and returns the lowest stamp that may follow them. */
+        abstract long begin();
+
+        /** Returns true if records of this run are left. */
+        abstract boolean hasRecords();
+
+        /** Returns true if the records that are left can be read and may have stamps. */
+        abstract boolean mayHaveStamps();
+
+        /** Offers records for as long as the merge admits them. */
+        abstract void offerRecords();
+
+        final boolean isBlocked() {
+            return blockedAt != NOT_BLOCKED;
+        }
+    }
+
+    private final AppendOrder order;
+    private final PriorityQueue<Input> ready =
+            new PriorityQueue<>((a, b) -> Long.compare(a.bound, b.bound));
+    private final List<Input> blocked = new ArrayList<>();
+    private long earliestBlocked = NOT_BLOCKED;
+    private long issued;
+    private long limit;
+    private boolean yielded;
+
+    FeedMerge(AppendOrder order) {
+        this.order = order;
+    }
+
+    /**
+     * Begins a run.
+     *
+     * @param issued every feed with a record up to this stamp will be added
+     */
+    void begin(long issued) {
+        this.issued = issued;
+        blocked.forEach(input -> input.blockedAt = NOT_BLOCKED);
+        blocked.clear();
+        ready.clear();
+        earliestBlocked = NOT_BLOCKED;
+    }
+
+    void add(Input input) {
+        input.firstPending = input.begin();
+        if (input.hasRecords()) {
+            ready.add(input);
+        } else {
+            block(input);
+        }
+    }
+
+    void run() {
+        for (Input input = ready.poll(); input != null; input = ready.poll()) {
+            yielded = false;
+            if (input.awaited == null || input.awaited.blockedAt >= input.bound) {
+                input.awaited = null;
+                limit = ready.isEmpty() ? Long.MAX_VALUE : ready.element().bound;
+                input.offerRecords();
+            }
+            if (yielded) {
+                ready.add(input);
+            } else {
+                block(input);
+            }
+        }
+    }
+
+    private void block(Input input) {
+        input.blockedAt =
+                input.hasRecords() && input.mayHaveStamps()
+                        ? input.bound
+                        : Math.max(input.bound, input.firstPending);
+        if (input.isBlocked()) {
+            blocked.add(input);
+            earliestBlocked = Math.min(earliestBlocked, input.blockedAt);
+        }
+    }
+
+    /** Returns false if the input must stop before a record because another input comes first. */
+    boolean isNext(Input input, long stamp) {
+        if (stamp == OrderStamp.NONE || isForeign(stamp)) {
+            return true;
+        }
+        input.bound = stamp;
+        if (stamp > issued) {
+            input.feed().goOn(); // The feeds of earlier records may be missing from this run.
+            return false;
+        }
+        yielded = stamp > limit;
+        return !yielded;
+    }
+
+    /**
+     * Returns true if the input must stop before a record because a target awaits an earlier one.
+     */
+    boolean mustWait(Input input, long stamp, Target[] targets) {
+        for (int i = 0; stamp > earliestBlocked && i < targets.length; i++) {
+            input.awaited = blocker(targets[i].subscriber(), stamp);
+            if (input.awaited != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns an input that may still offer the subscriber a record before {@code stamp}, or null.
+     */
+    @Nullable Input blocker(Subscriber subscriber, long stamp) {
+        if (stamp <= earliestBlocked || isForeign(stamp)) {
+            return null;
+        }
+        for (int i = 0; i < blocked.size(); i++) {
+            Input other = blocked.get(i);
+            if (other.blockedAt < stamp && subscriber.readsInOrder(other.feed())) {
+                return other;
+            }
+        }
+        return null;
+    }
+
+    /** Waiting for a stamp from a clock that was ahead of this one might never end. */
+    private boolean isForeign(long stamp) {
+        return stamp > issued && stamp > order.issued();
+    }
+}

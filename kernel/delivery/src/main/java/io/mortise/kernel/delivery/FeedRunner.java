@@ -1,0 +1,192 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.delivery;
+
+import io.mortise.spi.broker.Partition.Visibility;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Runs those feeds of one loop that have new or pending records, all in one task so that they can
+ * be merged: first the visible records, then the QoS 0 messages that are not durable yet. Used on
+ * that loop, unless a method says otherwise.
+ */
+final class FeedRunner {
+    private static final int RUN_BYTES = 512 * 1024;
+
+    private final DeliveryLoop owner;
+    private final AppendOrder order;
+    private final FeedMerge visible;
+    private final FeedMerge ahead;
+    private final List<Entry> active = new ArrayList<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final Runnable task = this::runScheduled;
+    private List<Runnable> afterRun = new ArrayList<>(0);
+    private boolean running;
+    private boolean feedOpened;
+
+    // Guarded by this.
+    private final List<Entry> activated = new ArrayList<>();
+    private final List<PartitionOrder> announced = new ArrayList<>(0);
+
+    FeedRunner(DeliveryLoop owner, AppendOrder order) {
+        this.owner = owner;
+        this.order = order;
+        this.visible = new FeedMerge(order);
+        this.ahead = new FeedMerge(order);
+    }
+
+    /** One feed's membership. */
+    final class Entry {
+        private final Feed feed;
+        private volatile boolean isActivated;
+        private boolean isActive;
+
+        Entry(Feed feed) {
+            this.feed = feed;
+            feedOpened = true;
+        }
+
+        /** Includes the feed in the next run, without causing one. Any thread. */
+        void activate() {
+            if (isActivated) {
+                return;
+            }
+            synchronized (FeedRunner.this) {
+                if (!isActivated) {
+                    activated.add(this);
+                    isActivated = true;
+                }
+            }
+        }
+    }
+
+    FeedMerge visible() {
+        return visible;
+    }
+
+    FeedMerge ahead() {
+        return ahead;
+    }
+
+    /** Has a new partition's feed opened before any later record is offered. Any thread. */
+    void announce(PartitionOrder partition) {
+        synchronized (this) {
+            announced.add(partition);
+        }
+        schedule();
+    }
+
+    /** Requests a run. Any thread. */
+    void schedule() {
+        if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+            owner.turn().execute(task);
+        }
+    }
+
+    private void runScheduled() {
+        scheduled.set(false);
+        run();
+    }
+
+    /**
+     * A new feed begins at its log's end, possibly after records that the last run did not know.
+     */
+    void runIfFeedOpened() {
+        if (feedOpened) {
+            run();
+        }
+    }
+
+    void run() {
+        if (running) {
+            schedule();
+            return;
+        }
+        running = true;
+        try {
+            offerRecords();
+        } finally {
+            running = false;
+        }
+        if (!afterRun.isEmpty()) {
+            afterRun.forEach(owner.turn()::execute);
+            afterRun = new ArrayList<>(0);
+        }
+    }
+
+    private void offerRecords() {
+        long issued = order.issued(); // Read first: feeds are activated before a stamp is issued.
+        openAnnounced();
+        collectActivated();
+        feedOpened = false;
+        int budgetBytes = Math.max(LogReader.STEP_BYTES, RUN_BYTES / Math.max(1, active.size()));
+        owner.beginRun();
+        visible.begin(issued);
+        active.forEach(entry -> entry.feed.beginRun(budgetBytes));
+        visible.run();
+        if (owner.sees() == Visibility.SEQUENCED) {
+            ahead.begin(issued);
+            active.forEach(entry -> entry.feed.beginAhead());
+            ahead.run();
+        }
+        owner.endRun();
+        active.forEach(entry -> entry.isActive = entry.feed.endRun());
+        active.removeIf(entry -> !entry.isActive);
+    }
+
+    private void openAnnounced() {
+        List<PartitionOrder> partitions;
+        synchronized (this) {
+            if (announced.isEmpty()) {
+                return;
+            }
+            partitions = List.copyOf(announced);
+            announced.clear();
+        }
+        for (PartitionOrder partition : partitions) {
+            if (owner.feeds().of(partition.key()) == null
+                    && owner.services().topics().find(partition.key().topic()) != null) {
+                owner.feeds().changed(partition.topic());
+            }
+        }
+    }
+
+    private synchronized void collectActivated() {
+        for (Entry entry : activated) {
+            entry.isActivated = false;
+            if (!entry.isActive) {
+                entry.isActive = true;
+                active.add(entry);
+            }
+        }
+        activated.clear();
+    }
+
+    /** Returns true if a feed may still offer the subscriber a record before {@code stamp}. */
+    boolean hasEarlier(Subscriber subscriber, long stamp) {
+        return visible.blocker(subscriber, stamp) != null;
+    }
+
+    /** Runs a task after the next run, which is certain to come while {@link #hasEarlier} holds. */
+    void afterNextRun(Runnable then) {
+        afterRun.add(then);
+    }
+
+    /** Runs a task when the subscriber has been offered all records that are stamped by now. */
+    void afterOffering(Subscriber subscriber, Runnable then) {
+        long stamp = order.issued();
+        run();
+        afterOffering(subscriber, stamp, then);
+    }
+
+    private void afterOffering(Subscriber subscriber, long stamp, Runnable then) {
+        if (running || hasEarlier(subscriber, stamp)) {
+            afterNextRun(() -> afterOffering(subscriber, stamp, then));
+        } else {
+            then.run();
+        }
+    }
+}

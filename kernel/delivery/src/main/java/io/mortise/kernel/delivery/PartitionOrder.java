@@ -1,0 +1,204 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.delivery;
+
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Partition.Visibility;
+import io.mortise.spi.broker.Topic;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The stamped batches of one partition that are not visible yet. It makes the writers of all loops
+ * append in the order of their stamps, and tells feeds the earliest stamp that is still to come.
+ * Thread-safe.
+ */
+final class PartitionOrder {
+    /** Returned in place of a stamp if no batch is pending. */
+    static final long NOTHING_PENDING = Long.MAX_VALUE;
+
+    private final Topic topic;
+    private final PartitionKey key;
+    private final List<Feed> feeds = new CopyOnWriteArrayList<>();
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+
+    // Guarded by the lock.
+    private final ArrayDeque<Ticket> queued = new ArrayDeque<>(0);
+    private final ArrayDeque<Ticket> appended = new ArrayDeque<>(0);
+    private int parkedTickets;
+    private boolean feedsAwaitAppend;
+
+    private volatile long stampedEnd;
+
+    PartitionOrder(Topic topic, PartitionKey key) {
+        this.topic = topic;
+        this.key = key;
+    }
+
+    Topic topic() {
+        return topic;
+    }
+
+    PartitionKey key() {
+        return key;
+    }
+
+    void addFeed(Feed feed) {
+        feeds.add(feed);
+    }
+
+    void removeFeed(Feed feed) {
+        feeds.remove(feed);
+    }
+
+    /** Returns true if the partition is open and has never had a record. */
+    boolean isUnused() {
+        Partition log = stampedEnd > 0 ? null : topic.partition(key.index());
+        return log != null && log.logEndOffset() == 0;
+    }
+
+    /** Returns the end offset of the last stamped batch. */
+    long stampedEnd() {
+        return stampedEnd;
+    }
+
+    /** Returns the lowest stamp that a reader cannot see yet. Feeds are woken when that changes. */
+    long firstPending(Visibility visibility) {
+        lock.lock();
+        try {
+            Ticket first = visibility == Visibility.SEQUENCED ? null : removeVisible();
+            if (first == null) {
+                first = queued.peek();
+                feedsAwaitAppend |= first != null;
+            }
+            return first == null ? NOTHING_PENDING : first.stamp;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Removes the batches that are visible or were truncated, and returns the first other one. */
+    private @Nullable Ticket removeVisible() {
+        Partition log = topic.partition(key.index());
+        while (!appended.isEmpty() && (log == null || !appended.element().awaitsCommit(log))) {
+            appended.remove();
+        }
+        return appended.peek();
+    }
+
+    /** One batch's place in the queue. Used by the batch's writer. */
+    final class Ticket {
+        private long stamp;
+        private long endOffset;
+        private int leaderEpoch;
+
+        /** Non-null while the ticket is parked. */
+        private @Nullable Runnable onTurn;
+
+        Ticket(int firstRank) {
+            stamp = firstRank;
+        }
+
+        PartitionOrder partition() {
+            return PartitionOrder.this;
+        }
+
+        void enqueue(long roundStamp) {
+            lock.lock();
+            try {
+                stamp |= roundStamp;
+                queued.add(this);
+            } finally {
+                lock.unlock();
+            }
+            feeds.forEach(Feed::activate);
+        }
+
+        /**
+         * Returns true when the batch may be appended. This blocks only for threads that are
+         * copying an earlier batch into the log's memory. Behind a parked ticket it parks and
+         * returns false.
+         */
+        boolean awaitTurn(Runnable retry) {
+            lock.lock();
+            try {
+                while (!equals(queued.peek())) {
+                    if (parkedTickets > 0) {
+                        park(retry);
+                        return false;
+                    }
+                    changed.awaitUninterruptibly();
+                }
+                return true;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /**
+         * Keeps the place for a later task of the writer.
+         *
+         * @param retry called on any thread if the ticket becomes the first
+         */
+        void park(Runnable retry) {
+            lock.lock();
+            try {
+                parkedTickets += onTurn == null ? 1 : 0;
+                onTurn = retry;
+                changed.signalAll();
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Leaves the queue after the batch was appended. */
+        void appended(long end) {
+            Partition log = topic.partition(key.index());
+            endOffset = end;
+            leaderEpoch = log == null ? -1 : log.leaderEpoch();
+            stampedEnd = end;
+            leave();
+        }
+
+        /** Leaves the queue, whether the batch was appended or not. */
+        void leave() {
+            Runnable next;
+            boolean wakesFeeds;
+            lock.lock();
+            try {
+                queued.remove(this);
+                parkedTickets -= onTurn == null ? 0 : 1;
+                onTurn = null;
+                if (endOffset > 0) {
+                    appended.add(this);
+                    removeVisible();
+                }
+                next = queued.isEmpty() ? null : queued.element().onTurn;
+                wakesFeeds = feedsAwaitAppend;
+                feedsAwaitAppend = false;
+                changed.signalAll();
+            } finally {
+                lock.unlock();
+            }
+            if (wakesFeeds) {
+                feeds.forEach(Feed::goOn);
+            }
+            if (next != null) {
+                next.run();
+            }
+        }
+
+        private boolean awaitsCommit(Partition log) {
+            return log.highWatermark() < endOffset
+                    && endOffset <= log.logEndOffset()
+                    && log.leaderEpoch() == leaderEpoch;
+        }
+    }
+}

@@ -1,0 +1,158 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.kernel.delivery.MemoryPartition;
+import io.mortise.spi.queue.Queue;
+import io.mortise.spi.queue.QueueOptions;
+import io.mortise.spi.queue.QueueOptions.Overflow;
+import io.mortise.spi.record.Header;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/** A queue is first in, first out, whichever partitions its messages are in. */
+class QueueOrderTest {
+    private static final QueueOptions KEEPS_DEAD = QueueOptions.DEFAULT.withKeepsDead(true);
+
+    private final QueueWorld world = new QueueWorld();
+    private final Random random = new Random(1);
+    private final List<MemoryPartition> logs = new ArrayList<>();
+
+    QueueOrderTest() {
+        logs.addAll(world.topics.add("a", 4).partitions());
+        logs.addAll(world.topics.add("b", 1).partitions());
+        for (MemoryPartition log : logs) {
+            log.forceNanos = random.nextInt(100_000, 5_000_000);
+            log.readNanos = random.nextInt(100_000, 5_000_000);
+        }
+    }
+
+    private Queue declare(QueueOptions options) {
+        return world.declare("q", true, options, "a/#", "b/#");
+    }
+
+    private static List<String> numbers(int from, int to) {
+        return IntStream.range(from, to).mapToObj(Integer::toString).toList();
+    }
+
+    private void publish(int from, int to, Header... headers) {
+        for (String payload : numbers(from, to)) {
+            world.publish(
+                    (random.nextInt(3) == 0 ? "b/" : "a/") + random.nextInt(20),
+                    payload,
+                    List.of(headers),
+                    _ -> {});
+            if (random.nextInt(10) == 0) {
+                world.run(1);
+            }
+        }
+        world.run(50);
+    }
+
+    private void evict() {
+        logs.forEach(log -> log.cold = true);
+    }
+
+    private List<String> drain(Queue queue) {
+        var consumer = new TestConsumer(world, queue, 7);
+        for (int before = -1; before < consumer.got.size(); ) {
+            before = consumer.got.size();
+            consumer.consumer.acknowledgeUpTo(Long.MAX_VALUE);
+            world.run(300);
+        }
+        return consumer.payloads();
+    }
+
+    @Test
+    void liveMessagesWaitForEarlierOnesOnASlowerDisk() {
+        var consumer = new TestConsumer(world, declare(QueueOptions.DEFAULT), 1_000);
+        publish(0, 500);
+        assertThat(consumer.payloads()).isEqualTo(numbers(0, 500));
+    }
+
+    @Test
+    void aBacklogKeepsItsOrderAcrossACrash() {
+        declare(QueueOptions.DEFAULT);
+        publish(0, 200);
+        world.crash();
+        evict();
+        publish(200, 300);
+        assertThat(drain(world.find("q"))).isEqualTo(numbers(0, 300));
+    }
+
+    @Test
+    void returnedMessagesTakeTheirOldPlaces() {
+        Queue queue = declare(QueueOptions.DEFAULT);
+        var first = new TestConsumer(world, queue, 30);
+        publish(0, 100);
+        first.consumer.close();
+        assertThat(drain(queue)).isEqualTo(numbers(0, 100));
+    }
+
+    @Test
+    void eachPriorityKeepsItsOrder() {
+        Queue queue = declare(QueueOptions.DEFAULT.withMaxPriority(5));
+        publish(40, 70);
+        publish(0, 40, QueueWorld.priority(3));
+        publish(70, 100);
+        assertThat(drain(queue)).isEqualTo(numbers(0, 100));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLengthLimitDropsTheOldest(boolean setLater) {
+        QueueOptions limited = KEEPS_DEAD.withLimits(20, -1, Overflow.DROP_HEAD);
+        Queue queue = declare(setLater ? KEEPS_DEAD : limited);
+        TestConsumer dead = TestConsumer.ofDead(world, queue);
+        publish(0, 90);
+        evict();
+        world.await(queue.change(limited, world.loop));
+        publish(90, 100);
+        world.run(1_000);
+        assertThat(dead.payloads()).isEqualTo(numbers(0, 80));
+        assertThat(drain(queue)).isEqualTo(numbers(80, 100));
+    }
+
+    @Test
+    void messagesExpireInOrder() {
+        TestConsumer dead = TestConsumer.ofDead(world, declare(KEEPS_DEAD.withMessageTtl(500)));
+        publish(0, 100);
+        evict();
+        world.run(2_000);
+        assertThat(dead.payloads()).isEqualTo(numbers(0, 100));
+    }
+
+    @Test
+    void messagesThatRetentionHasMovedKeepTheirOrder() {
+        declare(QueueOptions.DEFAULT);
+        publish(0, 60);
+        for (int i = 0; i < 3; i++) {
+            world.run(10_000);
+            logs.forEach(log -> log.retain(log.highWatermark()));
+        }
+        assertThat(logs).allMatch(log -> log.logStartOffset() == log.highWatermark());
+        publish(60, 80);
+        world.crash();
+        assertThat(drain(world.find("q"))).isEqualTo(numbers(0, 80));
+    }
+
+    @Test
+    void aShortReadFailureDoesNotReorder() {
+        Queue queue = declare(QueueOptions.DEFAULT);
+        publish(0, 50);
+        evict();
+        world.topics.failReads(2);
+        var consumer = new TestConsumer(world, queue, 100);
+        world.run(3_000);
+        assertThat(consumer.payloads()).isEqualTo(numbers(0, 50));
+    }
+}

@@ -1,0 +1,179 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.kernel.delivery.MemoryPartition;
+import io.mortise.spi.broker.Session;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * One client's messages arrive in the order in which it sent them, whatever their topics and QoS.
+ */
+class PublisherOrderTest {
+    private static final int PUBLISHERS = 3;
+    private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 2_000 : 40;
+
+    private final World world = new World(1);
+
+    @Test
+    void orderHoldsWithFullSlowAndColdPartitionsAndReturningSubscribers() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            new Scenario(seed).run();
+        }
+    }
+
+    @Test
+    void aSlowPartitionDelaysOnlyItsOwnSubscribers() {
+        world.loops.subList(1, world.loops.size()).clear();
+        world.topics.add("slow", 1).partitions().getFirst().forceNanos = 1_000_000_000;
+        world.topics.add("fast", 1);
+        Client ofSlow = world.subscribed("a", "slow", 1);
+        Client ofFast = world.subscribed("b", "fast", 1);
+        Client publisher = world.connected("p");
+        publisher.publish("slow", "1", 1);
+        publisher.publish("fast", "2", 1);
+        world.run(20);
+        assertThat(ofSlow.payloads()).isEmpty();
+        assertThat(ofFast.payloads()).containsExactly("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aSubscribeTakesItsPlaceAmongTheClientsPublishes(int qos) {
+        Client client = world.subscribed("c", "new/other", 1);
+        client.publish(World.message("new/a/kept", "retained", qos, true, -1));
+        client.publish(World.message("new/a/cleared", "old", qos, true, -1));
+        client.publish(World.message("new/a/cleared", "", qos, true, -1));
+        client.publish("new/a/x", "before", qos);
+        client.session().subscribe(List.of(World.subscription("new/a/#", 1)), _ -> {});
+        client.publish("new/a/x", "after", qos);
+        world.run(200);
+        assertThat(client.got)
+                .extracting(it -> it.payload() + " " + it.retained())
+                .containsExactly("retained true", "after false");
+    }
+
+    /** Publishers on several loops, with one clean and one persistent subscriber. */
+    private static final class Scenario {
+        private final int seed;
+        private final World world;
+        private final Random random;
+        private final List<Client> publishers = new ArrayList<>();
+        private final List<String> sent = new ArrayList<>();
+        private final Set<String> sentAtQos0 = new HashSet<>();
+        private final Set<String> gotByPersistent = new LinkedHashSet<>();
+        private final Client clean;
+        private Client persistent;
+
+        Scenario(int seed) {
+            this.seed = seed;
+            this.world = new World(seed);
+            this.random = world.random;
+            world.topics.add("t0", 4);
+            world.topics.add("t1", 1).answerNanos = random.nextInt(4) == 0 ? 300_000 : 0;
+            for (int i = 0; i < PUBLISHERS; i++) {
+                publishers.add(world.connected("p" + i));
+            }
+            clean = world.connected("clean", true, 0, window());
+            clean.subscribe("#", 2);
+            persistent = world.connected("persistent", false, 3600, window());
+            persistent.subscribe("#", 1 + random.nextInt(2));
+        }
+
+        private int window() {
+            return random.nextBoolean() ? 1_000 : random.nextInt(1, 10);
+        }
+
+        void run() {
+            for (int i = 0; i < 150; i++) {
+                switch (random.nextInt(12)) {
+                    case 0 -> disturb();
+                    case 1 -> world.topics.heal();
+                    case 2 -> reconnect();
+                    case 3 ->
+                            setFull(
+                                    random.nextBoolean() ? clean : persistent,
+                                    random.nextInt(3) == 0);
+                    case 4, 5, 6 -> world.run(random.nextInt(4));
+                    default -> publish();
+                }
+            }
+            world.topics.heal();
+            setFull(clean, false);
+            setFull(persistent, false);
+            world.run(30_000);
+            gotByPersistent.addAll(persistent.payloads());
+            assertOrder(clean.payloads(), sent);
+            sent.removeIf(it -> sentAtQos0.contains(it) && !gotByPersistent.contains(it));
+            assertOrder(gotByPersistent, sent);
+        }
+
+        private void publish() {
+            int publisher = random.nextInt(PUBLISHERS);
+            boolean onlyQos0 = random.nextInt(3) == 0;
+            for (int i = random.nextInt(40) == 0 ? 300 : random.nextInt(6); i >= 0; i--) {
+                String payload = publisher + ":" + sent.size();
+                int qos = onlyQos0 ? 0 : random.nextInt(3);
+                int topic = random.nextInt(50) == 0 ? random.nextInt(6) : random.nextInt(2);
+                publishers
+                        .get(publisher)
+                        .publish("t" + topic + "/" + random.nextInt(8), payload, qos);
+                sent.add(payload);
+                if (qos == 0) {
+                    sentAtQos0.add(payload);
+                }
+            }
+        }
+
+        private void disturb() {
+            for (MemoryPartition log : world.topics.named("t" + random.nextInt(2)).partitions()) {
+                log.full |= random.nextInt(4) == 0;
+                log.cold = random.nextInt(3) == 0;
+                log.forceNanos = random.nextInt(100_000, 20_000_000);
+                log.readNanos = random.nextInt(100_000, 2_000_000);
+            }
+        }
+
+        private static void setFull(Client client, boolean full) {
+            client.full = full;
+            if (!full) {
+                client.session().resume();
+            }
+        }
+
+        private void reconnect() {
+            Client previous = persistent;
+            previous.close(Session.End.NORMAL);
+            gotByPersistent.addAll(previous.payloads());
+            persistent = world.connect("persistent", false, 3600, window(), null);
+            persistent.held = previous.held;
+            while (!persistent.connected()) {
+                publish();
+                world.run(2);
+            }
+            persistent.session().start();
+        }
+
+        private void assertOrder(Collection<String> got, List<String> expected) {
+            for (int i = 0; i < PUBLISHERS; i++) {
+                String prefix = i + ":";
+                assertThat(got.stream().filter(it -> it.startsWith(prefix)).toList())
+                        .as("seed %s", seed)
+                        .isEqualTo(expected.stream().filter(it -> it.startsWith(prefix)).toList());
+            }
+        }
+    }
+}

@@ -6,9 +6,12 @@
 pairs=${PAIRS:-7} warmup=${WARMUP:-12} seconds=${SECONDS_EACH:-8}
 perf_libs=$root/bench/target/peers/perf-test
 
-cpu_of_mqtt() { # PREFIX
+cpu_of_mqtt() { # PREFIX [OPTION]
     create_topic "$1" 4 DISK
-    value "$(loader io.mortise.bench.MqttFlow --port=$mqtt_port "--pid=$pid" "--prefix=$1" --qos=1 "--warmup=$warmup" "--seconds=$seconds" | grep RESULT)" cpu_us
+    value "$(loader io.mortise.bench.MqttFlow --port=$mqtt_port "--pid=$pid" "--prefix=$1" --qos=1 "--warmup=$warmup" "--seconds=$seconds" "${@:2}" | grep RESULT)" cpu_us
+}
+cpu_of_merge() { # PREFIX: each message of a publisher has another topic than the one before
+    cpu_of_mqtt "$1" --topics=8
 }
 produced() { # TOPIC RECORDS
     taskset -c $loader_cpu bash bench/peers/kafka.sh tool "$kafka_libs" org.apache.kafka.tools.ProducerPerformance --bootstrap-server "localhost:$kafka_port" \
@@ -42,7 +45,7 @@ cpu_of_queues() { # in one process, by the benchmark of that version's own tree:
         io.mortise.bench.queue.QueueBench "--dir=$work/queue" --part=work --messages=400000 | awk '/^acquired/ {printf "%.3f\n", 1e6 / $NF}' | median
 }
 
-versions() { # HOME OF THE OTHER VERSION [mqtt | kafka | amqp | queues]...
+versions() { # HOME OF THE OTHER VERSION [mqtt | merge | kafka | amqp | queues]...
     local this=$home other=${1:?the unpacked distribution of another version} protocol i side sides
     shift
     [ $# -gt 0 ] || set -- mqtt kafka amqp

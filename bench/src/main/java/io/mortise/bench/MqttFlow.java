@@ -30,6 +30,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * publishers send N messages a second together, in ticks of a millisecond, whatever the broker
  * does: latencies count from the tick's time, so that a pause shows in every message it held up.
  *
+ * <p>With {@code --topics=N}, up to 26, each publisher takes N topics below its own in turn.
+ *
  * <p>Payload: 8 bytes time of sending, 4 publisher, 4 sequence number from 1, zeros. The result
  * says count and hash of all that was published, warm-up included, for {@link TopicCheck}.
  */
@@ -49,6 +51,7 @@ public final class MqttFlow {
     private final int payloadBytes;
     private final int batch;
     private final int credit;
+    private final int topics;
     private long tickNanos;
     private int turn;
     private boolean recording;
@@ -67,6 +70,7 @@ public final class MqttFlow {
         this.payloadBytes = options.number("size", 64);
         this.batch = options.number("batch", 16);
         this.credit = options.number("credit", 100);
+        this.topics = options.number("topics", 1);
         this.perTick = options.number("rate", 0) / 1_000;
         this.publishers = new Publisher[options.number("pairs", 8)];
     }
@@ -97,8 +101,8 @@ public final class MqttFlow {
         CountDownLatch left = new CountDownLatch(2 * publishers.length);
         for (int i = 0; i < publishers.length; i++) {
             String topic = prefix + "/p" + i;
-            publishers[i] = new Publisher(i, topic, left);
-            dial(group, address, new Subscriber(i, topic, left));
+            publishers[i] = new Publisher(i, topics > 1 ? topic + "/a" : topic, left);
+            dial(group, address, new Subscriber(i, topics > 1 ? topic + "/+" : topic, left));
         }
         while (left.getCount() > publishers.length) {
             TimeUnit.MILLISECONDS.sleep(5);
@@ -293,6 +297,9 @@ public final class MqttFlow {
             for (int i = 0; i < count; i++) {
                 int at = out.writerIndex();
                 out.writeBytes(template);
+                if (topics > 1) {
+                    out.setByte(at + identifierAt - 1, 'a' + sequence % topics);
+                }
                 if (qos > 0) {
                     identifier = identifier == 0xFFFF ? 1 : identifier + 1;
                     out.setShort(at + identifierAt, identifier);

@@ -5,19 +5,35 @@ package io.mortise.kernel.delivery;
 import io.mortise.kernel.record.OrderStamp;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
  * Offers the new records of one loop's feeds in the order of their stamps. A record waits only if
- * one of its subscribers also reads a partition that is blocked at an earlier stamp, so a slow
- * partition does not delay unrelated subscribers. Records without a stamp never wait. Used on that
- * loop.
+ * one of its subscribers also reads a partition that is blocked at an earlier stamp, and then holds
+ * up its own feed. Records without a stamp never wait. Used on that loop.
  */
 final class FeedMerge {
+    private static final Logger LOG = LoggerFactory.getLogger(FeedMerge.class);
     private static final long NOT_BLOCKED = PartitionOrder.NOTHING_PENDING;
+
+    /** With more blocked inputs, each subscriber's search is remembered for the run. */
+    private static final int FEW_BLOCKED = 8;
+
+    /** Records stop waiting for a batch that has not committed after this many pauses, or 30 s. */
+    private static final int PAUSES_UNTIL_ABANDONED = 300;
+
+    /** How far the blocked inputs have been searched for one subscriber. */
+    private static final class Search {
+        int searched;
+        @Nullable Input earliest;
+    }
 
     /** One feed's part in the merge. */
     abstract static class Input {
@@ -25,6 +41,7 @@ final class FeedMerge {
         private long bound;
 
         private long firstPending;
+        private long abandonedPending = NOT_BLOCKED;
         private long blockedAt = NOT_BLOCKED;
 
         /** The input for which the next record had to wait. */
@@ -49,6 +66,7 @@ final class FeedMerge {
         }
     }
 
+    private final DeliveryLoop loop;
     private final AppendOrder order;
     private final PriorityQueue<Input> ready =
             new PriorityQueue<>((a, b) -> Long.compare(a.bound, b.bound));
@@ -57,8 +75,11 @@ final class FeedMerge {
     private long issued;
     private long limit;
     private boolean yielded;
+    private boolean watching;
+    private Map<Subscriber, Search> searches = new HashMap<>();
 
-    FeedMerge(AppendOrder order) {
+    FeedMerge(DeliveryLoop loop, AppendOrder order) {
+        this.loop = loop;
         this.order = order;
     }
 
@@ -72,11 +93,13 @@ final class FeedMerge {
         blocked.forEach(input -> input.blockedAt = NOT_BLOCKED);
         blocked.clear();
         ready.clear();
+        searches = searches.isEmpty() ? searches : new HashMap<>();
         earliestBlocked = NOT_BLOCKED;
     }
 
     void add(Input input) {
-        input.firstPending = input.begin();
+        long firstPending = input.begin();
+        input.firstPending = firstPending == input.abandonedPending ? NOT_BLOCKED : firstPending;
         if (input.hasRecords()) {
             ready.add(input);
         } else {
@@ -145,13 +168,53 @@ final class FeedMerge {
         if (stamp <= earliestBlocked || isForeign(stamp)) {
             return null;
         }
-        for (int i = 0; i < blocked.size(); i++) {
-            Input other = blocked.get(i);
-            if (other.blockedAt < stamp && subscriber.readsInOrder(other.feed())) {
-                return other;
+        Search search =
+                blocked.size() > FEW_BLOCKED
+                        ? searches.computeIfAbsent(subscriber, _ -> new Search())
+                        : new Search();
+        while (search.earliest == null || search.earliest.blockedAt >= stamp) {
+            if (search.searched == blocked.size()) {
+                return null;
+            }
+            Input other = blocked.get(search.searched++);
+            if ((search.earliest == null || other.blockedAt < search.earliest.blockedAt)
+                    && subscriber.readsInOrder(other.feed())) {
+                search.earliest = other;
             }
         }
-        return null;
+        if (!watching) {
+            watch(issued, PAUSES_UNTIL_ABANDONED);
+        }
+        return search.earliest;
+    }
+
+    /** Gives up on the batches before {@code stamp} if they are still pending after the pauses. */
+    private void watch(long stamp, int pauses) {
+        watching = true;
+        loop.later(
+                () -> {
+                    watching = false;
+                    if (earliestBlocked < stamp && pauses > 1) {
+                        watch(stamp, pauses - 1);
+                    } else if (!blocked.isEmpty()) {
+                        blocked.stream()
+                                .filter(it -> pauses == 1 && it.firstPending < stamp)
+                                .forEach(FeedMerge::abandon);
+                        watch(issued, PAUSES_UNTIL_ABANDONED);
+                    }
+                });
+    }
+
+    private static void abandon(Input input) {
+        Feed feed = input.feed();
+        LOG.warn(
+                "A write to topic '{}' partition {} has not completed for 30 s. Delivery continues"
+                    + " from other partitions, so its messages may arrive out of order. Check the"
+                    + " disk",
+                feed.topic().name(),
+                feed.key().index());
+        input.abandonedPending = input.firstPending;
+        feed.goOn();
     }
 
     /** Waiting for a stamp from a clock that was ahead of this one might never end. */

@@ -34,8 +34,8 @@ final class FeedRunner {
     FeedRunner(DeliveryLoop owner, AppendOrder order) {
         this.owner = owner;
         this.order = order;
-        this.visible = new FeedMerge(order);
-        this.ahead = new FeedMerge(order);
+        this.visible = new FeedMerge(owner, order);
+        this.ahead = new FeedMerge(owner, order);
     }
 
     /** One feed's membership. */

@@ -195,7 +195,14 @@ final class PartitionWriter {
         if (!batch.ticket.awaitTurn(retry)) {
             return false;
         }
-        awaitsPartition = !tryAppend(batch);
+        try {
+            awaitsPartition = !tryAppend(batch);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // Other loops wait until the ticket leaves its queue.
+            String message = "cannot append to topic '" + topic.name() + "' partition " + index;
+            fail(batch, new Refusal(Reason.INTERNAL_ERROR, message));
+            LOG.error("Publishes are refused: {}", message, e);
+        }
         if (awaitsPartition) {
             batch.ticket.park(retry);
         }
@@ -231,23 +238,15 @@ final class PartitionWriter {
     }
 
     private boolean ask(PendingBatch batch) {
-        try {
-            return topic.append(
-                    index,
-                    batch.bytes,
-                    Partition.Origin.BROKER,
-                    batch.wantsDurable() ? AckLevel.DURABLE : AckLevel.SEQUENCED,
-                    turn.loop(),
-                    batch.wantsDurable() ? batch : null,
-                    placement,
-                    answered);
-        } catch (RuntimeException | OutOfMemoryError e) {
-            // The ticket must leave its queue in any case.
-            String message = "cannot append to topic '" + topic.name() + "' partition " + index;
-            LOG.error("Publishes are refused: {}", message, e);
-            placement.refused(new Refusal(Reason.INTERNAL_ERROR, message));
-            return true;
-        }
+        return topic.append(
+                index,
+                batch.bytes,
+                Partition.Origin.BROKER,
+                batch.wantsDurable() ? AckLevel.DURABLE : AckLevel.SEQUENCED,
+                turn.loop(),
+                batch.wantsDurable() ? batch : null,
+                placement,
+                answered);
     }
 
     /** Does as the answer says; returns false if the partition is full. */
@@ -261,10 +260,14 @@ final class PartitionWriter {
             topic.onCapacity(index, task -> executeOrLeave(task, batch.ticket), this::resume);
             return false;
         } else {
-            batch.ticket.leave();
-            round.addCallback(() -> batch.fail(turn.loop(), refusal));
+            fail(batch, refusal);
         }
         return true;
+    }
+
+    private void fail(PendingBatch batch, Refusal refusal) {
+        batch.ticket.leave();
+        round.addCallback(() -> batch.fail(turn.loop(), refusal));
     }
 
     /** The answer to the first batch that waits has come. */
@@ -296,11 +299,13 @@ final class PartitionWriter {
         while (blocked() && submit(blocked.element())) {
             blocked.remove();
         }
+        List<Runnable> tasks = List.of();
         if (!blocked()) {
             turn.open(this);
-            waiting.forEach(round::addCallback);
+            tasks = List.copyOf(waiting);
             waiting.clear();
         }
         round.runCallbacks();
+        tasks.forEach(Runnable::run); // Not as callbacks: those can run in the middle of a publish.
     }
 }

@@ -97,6 +97,7 @@ final class PendingBatch implements Partition.AppendCallback {
         for (int i = 0; i < atDurable.size(); i++) {
             atDurable.get(i).completed(refusal);
         }
+        atDurable.clear();
     }
 
     /** Nothing of it has a place. */

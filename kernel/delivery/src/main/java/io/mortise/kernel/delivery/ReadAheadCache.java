@@ -19,7 +19,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Keeps the batches that a reader has loaded from a disk but could not use yet. A reader that
  * merges partitions would otherwise read the disk again at each change of partition. All readers
- * share one bound, and the oldest entries are evicted. Thread-safe.
+ * share one bound. A full cache takes nothing new: evicting entries before their use would help
+ * nobody. Thread-safe.
  */
 public final class ReadAheadCache {
     private static final long MAX_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
@@ -45,7 +46,7 @@ public final class ReadAheadCache {
             ByteBuf source = ((FetchedBatches.Memory) part).bytes();
             int start = find(source, source.readerIndex(), offset);
             if (start < source.writerIndex()) {
-                return BatchFormat.sizeBytes(source, start) > MAX_BATCH_BYTES
+                return BatchFormat.sizeBytes(source, start) > Math.min(MAX_BATCH_BYTES, freeBytes())
                         ? null
                         : copy(partition, source, start, offset);
             }
@@ -87,9 +88,13 @@ public final class ReadAheadCache {
     private synchronized void add(Entry entry) {
         entries.add(entry);
         bytes += entry.size;
-        while (!entries.isEmpty() && (bytes > MAX_BYTES || entries.getFirst().isExpired())) {
+    }
+
+    private synchronized long freeBytes() {
+        while (!entries.isEmpty() && entries.getFirst().isExpired()) {
             remove(entries.getFirst());
         }
+        return MAX_BYTES - bytes;
     }
 
     private synchronized void remove(Entry entry) {

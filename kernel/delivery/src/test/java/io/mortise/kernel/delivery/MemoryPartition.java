@@ -149,6 +149,14 @@ public final class MemoryPartition implements Partition {
         damagedTo = to;
     }
 
+    @Override
+    public long maxTimestampMillis() {
+        return batches.stream()
+                .mapToLong(it -> BatchFormat.maxTimestamp(Unpooled.wrappedBuffer(it), 0))
+                .max()
+                .orElse(-1);
+    }
+
     private boolean damaged(long offset) {
         return offset >= damagedFrom && offset < damagedTo;
     }

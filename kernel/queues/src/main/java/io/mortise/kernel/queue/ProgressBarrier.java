@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Waits until a queue has looked at everything up to certain offsets: what was published by then is
@@ -59,6 +60,12 @@ final class ProgressBarrier implements Runnable {
     /** Looks how far it is, and again a little later. */
     @Override
     public void run() {
+        // One run serves all feeds of the lane.
+        goals.keySet().stream()
+                .map(it -> it.progress().feed())
+                .filter(Objects::nonNull)
+                .findAny()
+                .ifPresent(Feed::run);
         goals.entrySet().removeIf(each -> reached(each.getKey(), each.getValue()));
         if (goals.isEmpty() || queue.ended()) {
             then.forEach(Runnable::run);
@@ -73,9 +80,7 @@ final class ProgressBarrier implements Runnable {
         if (feed == null || feed.closed()) {
             return true;
         }
-        if (backlog.progress().looked() < goal.offset && !backlog.progress().behind()) {
-            feed.run();
-        }
+
         return backlog.progress().looked() >= goal.offset;
     }
 }

@@ -260,7 +260,9 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
             return false;
         }
         // There may be room since a read began, and nobody says so again.
-        boolean now = (hands || dispatcher.handsOut(source)) && dispatcher.isNext(this, record);
+        boolean now =
+                (hands || dispatcher.isTrimming() || dispatcher.handsOut(source))
+                        && dispatcher.isNext(this, record);
         boolean taken = source.take(this, record, now);
 
         if (!taken) {

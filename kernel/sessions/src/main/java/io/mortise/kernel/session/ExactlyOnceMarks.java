@@ -145,7 +145,7 @@ final class ExactlyOnceMarks implements ExactlyOnceGate {
                 long counted = generation;
                 waiting.computeIfAbsent(turn, t -> new ArrayDeque<>())
                         .add(() -> then.accept(counted));
-                if (writing) {
+                if (writing || durable) {
                     return -1;
                 }
                 writing = true;

@@ -33,8 +33,8 @@ import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +51,6 @@ final class OnlineSession
     interface EndListener {
         void ended(OnlineSession session, End end);
     }
-
-    private static final Refusal CLOSED = new Refusal(Reason.NOT_READY, "the connection has ended");
 
     private final SessionHost host;
     private final EndListener endListener;
@@ -78,6 +76,9 @@ final class OnlineSession
     private final PositionSaver saver;
     private final SharedSubscriptions shared;
     private final SessionGauges.Connected counted;
+
+    /** Changes of subscriptions that wait for the client's earlier publishes. */
+    private final ArrayDeque<Runnable> pendingChanges = new ArrayDeque<>(0);
 
     private boolean started;
     private boolean pumpScheduled;
@@ -317,29 +318,25 @@ final class OnlineSession
 
     @Override
     public void subscribe(List<Subscription> asked, SubscribeCallback callback) {
-        changeSubscriptions(
-                () -> subscribing.subscribe(asked, callback),
-                () -> callback.completed(Collections.nCopies(asked.size(), CLOSED)));
+        changeSubscriptions(() -> subscribing.subscribe(asked, callback));
     }
 
     @Override
     public void unsubscribe(List<AddressFilter> filters, UnsubscribeCallback callback) {
-        changeSubscriptions(
-                () -> subscribing.unsubscribe(filters, callback),
-                () -> callback.completed(Collections.nCopies(filters.size(), false), CLOSED));
+        changeSubscriptions(() -> subscribing.unsubscribe(filters, callback));
     }
 
-    private void changeSubscriptions(Runnable change, Runnable ifClosed) {
-        publisher.runInOrder(
-                this,
-                () -> {
-                    if (closed) {
-                        context.turn.execute(ifClosed);
-                    } else {
-                        change.run();
-                        countSubscriptions();
-                    }
-                });
+    private void changeSubscriptions(Runnable change) {
+        pendingChanges.add(change);
+        publisher.runInOrder(this, this::applyNextChange);
+    }
+
+    private void applyNextChange() {
+        Runnable change = pendingChanges.poll();
+        if (change != null) {
+            change.run();
+            countSubscriptions();
+        }
     }
 
     /** Tells the gauges how many there are now. */
@@ -560,6 +557,9 @@ final class OnlineSession
     void end(@Nullable Refusal reason, End end) {
         if (closed) {
             return;
+        }
+        while (!pendingChanges.isEmpty()) {
+            applyNextChange();
         }
         closed = true;
         how = end;

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One client's messages arrive in the order in which it sent them, whatever their topics and QoS.
@@ -64,6 +65,32 @@ class PublisherOrderTest {
         assertThat(client.got)
                 .extracting(it -> it.payload() + " " + it.retained())
                 .containsExactly("retained true", "after false");
+    }
+
+    @Test
+    void aWaitingSubscribeTakesEffectIfTheClientDisconnects() {
+        Client client = world.connected("c", false, 3600, 10);
+        client.publish("new/topic", "waits for its topic", 1);
+        client.session().subscribe(List.of(World.subscription("t", 1)), _ -> {});
+        client.close(Session.End.NORMAL);
+        world.connected("p").publish("t", "while away", 1);
+        Client returned = world.connected("c", false, 3600, 10);
+        world.run(100);
+        assertThat(returned.payloads()).containsExactly("while away");
+    }
+
+    @Test
+    void aPartitionThatNeverCommitsIsNotAwaitedForEver() {
+        world.topics.add("hung", 1).partitions().getFirst().forceNanos = TimeUnit.HOURS.toNanos(1);
+        world.topics.add("healthy", 1);
+        Client subscriber = world.subscribed("s", "#", 1);
+        Client publisher = world.connected("p");
+        publisher.publish("hung", "1", 1);
+        publisher.publish("healthy", "2", 1);
+        world.run(29_000);
+        assertThat(subscriber.payloads()).isEmpty();
+        world.run(2_000);
+        assertThat(subscriber.payloads()).containsExactly("2");
     }
 
     /** Publishers on several loops, with one clean and one persistent subscriber. */

@@ -52,6 +52,7 @@ final class DeadLetters {
     private final Scheduler scheduler;
     private final Counter published;
     private final Counter held;
+    private final long startMillis;
     private final OutboundMapping mapping = new OutboundMapping();
     private final Map<DeclaredQueue, Letters> sources = new HashMap<>();
 
@@ -68,6 +69,7 @@ final class DeadLetters {
         this.scheduler = scheduler;
         this.published = published;
         this.held = held;
+        this.startMillis = clock.wallMillis();
     }
 
     /** The queue is new here, or is treated otherwise now. */
@@ -184,6 +186,7 @@ final class DeadLetters {
         private final DeadLetterCompletion departures;
         private final QueueConsumer consumer;
         private boolean waiting;
+        private boolean warned;
 
         Letters(DeclaredQueue queue) {
             this.queue = queue;
@@ -215,6 +218,10 @@ final class DeadLetters {
             if (target == null) {
                 settle(tag, true); // the policy that wanted it is gone
                 return true;
+            }
+            if (!warned && delivery.stored().timestampMillis() < startMillis) {
+                warned = true;
+                host.warnings().deadLetterRepeated(queue.name());
             }
             long now = clock.wallMillis();
             mapping.load(delivery.stored());

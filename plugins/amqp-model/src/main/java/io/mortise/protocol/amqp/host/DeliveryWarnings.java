@@ -47,6 +47,13 @@ public final class DeliveryWarnings {
                 queue);
     }
 
+    void deadLetterRepeated(String queue) {
+        warn(
+                "Queue '{}' in vhost '{}' forwards a dead letter from before the last start. If the"
+                        + " broker crashed, the letter may arrive twice",
+                queue);
+    }
+
     /** Called for a new binding. */
     void bound(Exchange source, Binding binding, boolean toStream) {
         if (binding.isFilter(source.matching()) && !toStream) {

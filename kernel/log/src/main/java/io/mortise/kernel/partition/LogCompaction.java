@@ -14,6 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Key compaction of one log: when it is worth it, and how far it has come, which is kept in the one
@@ -24,6 +25,12 @@ final class LogCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
     private static final int MAGIC = 0x4D504350;
     private static final int VERSION = 1;
+
+    /**
+     * How long the ring may still serve records that were compacted away. Compaction reaches the
+     * end of the log, and a reader that is only moments behind must see every record.
+     */
+    private static final long MAX_CACHE_GRACE_MILLIS = 30_000;
 
     private final PartitionLog log;
     private final PartitionContext context;
@@ -129,7 +136,13 @@ final class LogCompaction {
         try {
             var keys = new KeyOffsets(context.options().compactionMapBytes());
             var run = new CompactionRun(log, storage, context, keys, nowMillis);
-            done(run.compact(known, settings.deleteRetentionMillis()));
+            CompactionPoint reached = run.compact(known, settings.deleteRetentionMillis());
+            done(reached);
+            long graceMillis = Math.min(settings.maxLagMillis(), MAX_CACHE_GRACE_MILLIS);
+            context.scheduler()
+                    .schedule(
+                            () -> log.status().invalidateCache(storage, reached.end()),
+                            TimeUnit.MILLISECONDS.toNanos(graceMillis));
         } catch (IOException | RuntimeException e) {
             gaveUp(storage, e);
         }

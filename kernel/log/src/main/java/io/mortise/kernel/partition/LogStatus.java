@@ -46,6 +46,9 @@ final class LogStatus {
     volatile long logEnd;
     volatile long writtenOffset;
 
+    /** Reads below this offset bypass the ring, whose copies predate a compaction. */
+    volatile long staleBelow;
+
     /** The open log, or null while there is none. */
     volatile @Nullable LogStorage storage;
 
@@ -125,7 +128,7 @@ final class LogStatus {
     /** What lies here or later may still be read from memory as it was appended. */
     long cachedFrom() {
         RingChunk[] now = ring.chunks();
-        return now.length == 0 ? logEnd : now[0].baseOffset;
+        return now.length == 0 ? logEnd : Math.max(staleBelow, now[0].baseOffset);
     }
 
     LastBatches lastBatches() {
@@ -210,6 +213,21 @@ final class LogStatus {
         }
     }
 
+    /**
+     * Stops reads from the ring below an offset, unless the log was reopened since it was
+     * compacted.
+     */
+    void invalidateCache(LogStorage compacted, long end) {
+        lock.lock();
+        try {
+            if (compacted.equals(storage)) {
+                staleBelow = Math.max(staleBelow, end);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Offsets below may be given. */
     void reserved(long bound) {
         lock.lock();
@@ -252,6 +270,7 @@ final class LogStatus {
     void startAt(long end, PartitionState found) {
         giveUpUnwritten(unavailable);
         state.become(found);
+        staleBelow = 0;
         logEnd = end;
         writtenOffset = end;
         highWatermark = end;

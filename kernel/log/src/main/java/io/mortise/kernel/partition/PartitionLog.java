@@ -364,7 +364,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         if (offset >= end) {
             return offset <= status.logEnd ? new EmptyBatches(offset) : null;
         }
-        if (offset < status.logStart) {
+        if (offset < status.logStart || offset < status.staleBelow) {
             return null;
         }
         return CachedBatches.read(status.ring.chunks(), offset, end, maxBytes);

@@ -2,9 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.queue;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -41,6 +45,26 @@ public interface TopicQueue extends Queue {
      *     {@code NOT_READY} if the queue reads no such partition now
      */
     CompletionStage<Void> seek(int partition, long offset, Executor executor);
+
+    /** Returns true if records of open and aborted transactions are delivered. */
+    default boolean readsUncommitted() {
+        return false;
+    }
+
+    /**
+     * Sets whether a queue of one partition delivers the records of a transaction at once, whatever
+     * its outcome, or when it commits. The change applies to records that the queue has not read
+     * yet, and to all records after a {@link #seek}. No committed record is lost by a change;
+     * switching it off delivers the records of open transactions again when they commit.
+     *
+     * @return completes when the change is durable. Refused as {@code UNSUPPORTED} by a queue of a
+     *     whole topic
+     */
+    default CompletionStage<Void> readUncommitted(boolean enabled, Executor executor) {
+        return CompletableFuture.failedFuture(
+                new RefusedException(
+                        Reason.UNSUPPORTED, "this queue reads committed records only"));
+    }
 
     /**
      * How a queue stands in one partition.

@@ -431,7 +431,10 @@ public final class CatchUpReader implements LogCursor.Reader {
     private final class Visible implements BatchWalk.Visitor {
         @Override
         public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
-            return order.meets(batch, index, limit);
+            Verdict verdict = order.meets(batch, index, limit);
+            return order.postponed(verdict, batch, index) && feed.owner().readsUncommitted(taker)
+                    ? Verdict.SHOW
+                    : verdict;
         }
 
         @Override

@@ -140,6 +140,14 @@ final class CommitOrder {
         return Verdict.PASS;
     }
 
+    /**
+     * Returns true if a verdict of {@link #meets} has postponed a batch until its transaction
+     * commits.
+     */
+    boolean postponed(Verdict verdict, ByteBuf bytes, int index) {
+        return verdict == Verdict.PASS && inside == null && !BatchFormat.control(bytes, index);
+    }
+
     private Verdict meetsMarker(long base, ByteBuf bytes, int index) {
         long producerId = BatchFormat.producerId(bytes, index);
         TransactionMarker marker = TransactionMarker.read(bytes, index);

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Everything that one event loop does for the subscribers of one tenant: its subscription index and
@@ -42,6 +44,7 @@ public final class DeliveryLoop {
     /** Those that keep a position, with what they want. */
     private final Map<Subscriber, Interest> keepers = new HashMap<>();
 
+    private final Set<Subscriber> uncommittedReaders = new HashSet<>();
     private long nowMillis;
 
     DeliveryLoop(DeliveryServices services, TenantId tenant, LoopTurn turn, Visibility sees) {
@@ -110,6 +113,27 @@ public final class DeliveryLoop {
     /** Takes back {@link #join}. The caller removes the subscriptions. */
     public void leave(Subscriber subscriber) {
         keepers.remove(subscriber);
+        uncommittedReaders.remove(subscriber);
+    }
+
+    /**
+     * Sets whether a subscriber is offered the records of a transaction at their own offsets, in
+     * addition to the offer at the commit. Such a subscriber must accept every offer.
+     */
+    public void readUncommitted(Subscriber subscriber, boolean enabled) {
+        if (enabled) {
+            uncommittedReaders.add(subscriber);
+        } else {
+            uncommittedReaders.remove(subscriber);
+        }
+    }
+
+    boolean readsUncommitted(Subscriber subscriber) {
+        return uncommittedReaders.contains(subscriber);
+    }
+
+    boolean anyReadsUncommitted() {
+        return !uncommittedReaders.isEmpty();
     }
 
     void opened(Feed feed) {

@@ -351,9 +351,14 @@ public final class Feed implements Runnable, LogCursor.Reader {
 
     /** Sees what is visible. */
     private final class Visible implements BatchWalk.Visitor {
+        /** True while the current batch is shown only to readers of uncommitted records. */
+        private boolean uncommitted;
+
         @Override
         public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
-            return order.meets(batch, index, Long.MAX_VALUE);
+            Verdict verdict = order.meets(batch, index, Long.MAX_VALUE);
+            uncommitted = order.postponed(verdict, batch, index) && owner.anyReadsUncommitted();
+            return uncommitted ? Verdict.SHOW : verdict;
         }
 
         @Override
@@ -362,6 +367,9 @@ public final class Feed implements Runnable, LogCursor.Reader {
             boolean handedOut = record.publishedQos() == 0 && record.visibleAt() < sequenced;
             Match match = owner.match(record);
             for (Target target : match.targets()) {
+                if (uncommitted && !owner.readsUncommitted(target.subscriber())) {
+                    continue;
+                }
                 if (target.allowed() && !(handedOut && !target.subscriber().keepsPosition())) {
                     offer(record, target, false);
                 }

@@ -3,9 +3,11 @@
 
 package io.mortise.kernel.delivery;
 
+import io.mortise.kernel.record.BatchFormat;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
+import io.netty.buffer.ByteBuf;
 
 /**
  * Reads chosen records of one partition, in order and in bounded steps, and holds no memory between
@@ -16,6 +18,11 @@ public final class PickingReader implements LogCursor.Reader {
     public interface Picker {
         /** The first offset that is wanted, at or past {@code from}; -1 for none. */
         long wanted(long from);
+
+        /** Returns true if a wanted record is offered even if its transaction was aborted. */
+        default boolean wantsAborted() {
+            return false;
+        }
 
         /**
          * Offers a wanted record.
@@ -40,7 +47,7 @@ public final class PickingReader implements LogCursor.Reader {
     private final BatchWalk.Source source;
     private final LogCursor cursor;
     private final BatchWalk.Bookmark bookmark = new BatchWalk.Bookmark();
-    private final BatchWalk.Visitor visitor = this::visit;
+    private final BatchWalk.Visitor visitor = new Wanted();
     private final BatchWalk.Choice choice = from -> Math.max(from, this.next);
     private long next;
 
@@ -145,5 +152,19 @@ public final class PickingReader implements LogCursor.Reader {
             next = picker.wanted(record.offset() + 1);
         }
         return next >= 0 && next < limit;
+    }
+
+    private final class Wanted implements BatchWalk.Visitor {
+        @Override
+        public BatchWalk.Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
+            return picker.wantsAborted() && !BatchFormat.control(batch, index)
+                    ? BatchWalk.Verdict.SHOW
+                    : BatchWalk.Visitor.super.meets(of, batch, index);
+        }
+
+        @Override
+        public boolean visit(RecordView record) {
+            return PickingReader.this.visit(record);
+        }
     }
 }

@@ -57,6 +57,12 @@ final class QueueEvents implements StateCodec<QueueRecord> {
     private static final byte RETRY_DELAY = 2;
     private static final byte MAX_IN_FLIGHT = 4;
 
+    /**
+     * In place of a partition among the start offsets: the offset is {@link
+     * QueueReader#uncommittedFrom()}.
+     */
+    private static final int UNCOMMITTED_FROM = -1;
+
     private static final OffsetsByLevel NONE_DEAD = new OffsetsByLevel();
     private static final int NUMBER_INDEX = 1;
     private static final int SLOTS_INDEX = NUMBER_INDEX + Long.BYTES;
@@ -84,6 +90,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
             QueueSpec spec,
             @Nullable QueueSource source,
             Map<Integer, Long> starts,
+            long uncommittedFrom,
             Collection<String> filters,
             Backlogs backlogs) {
         ByteBuf out = Unpooled.buffer().writeByte(STATE).writeLong(0).writeInt(0);
@@ -96,6 +103,9 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         if (source != null) {
             writePartition(out, new PartitionKey(source.topic(), source.partition()));
             starts.forEach((index, offset) -> out.writeInt(index).writeLong(offset));
+            if (uncommittedFrom != StoredQueue.COMMITTED_ONLY) {
+                out.writeInt(UNCOMMITTED_FROM).writeLong(uncommittedFrom);
+            }
         }
         return out;
     }
@@ -355,7 +365,12 @@ final class QueueEvents implements StateCodec<QueueRecord> {
             queue.source = new QueueSource(source.topic(), source.index());
             queue.starts = new HashMap<>(2);
             while (in.isReadable()) {
-                queue.starts.put(in.readInt(), in.readLong());
+                int index = in.readInt();
+                if (index == UNCOMMITTED_FROM) {
+                    queue.uncommittedFrom = in.readLong();
+                } else {
+                    queue.starts.put(index, in.readLong());
+                }
             }
         }
         return queue;

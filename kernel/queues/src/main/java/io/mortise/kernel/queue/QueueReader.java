@@ -59,6 +59,8 @@ final class QueueReader implements CatchUpReader.Taker {
     /** Of a queue over a topic: below which offsets nothing is its, by partition. */
     private Map<Integer, Long> starts = Map.of();
 
+    private volatile long uncommittedFrom = StoredQueue.COMMITTED_ONLY;
+
     QueueReader(String key, QueueSpec spec, @Nullable QueueSource source, QueueLane lane) {
         this.source = source;
         this.spec = spec;
@@ -201,12 +203,36 @@ final class QueueReader implements CatchUpReader.Taker {
     /** See {@link TopicQueue#seek}. */
     void seek(Feed feed, long offset) {
         Partition log = feed.partition();
-        long end = offset == TopicQueue.LATEST ? log.lastStableOffset() : log.highWatermark();
+        long end =
+                offset == TopicQueue.LATEST && !readsUncommitted()
+                        ? log.lastStableOffset()
+                        : log.highWatermark();
         Backlog backlog = backlog(feed.key());
         long start = Math.max(log.logStartOffset(), Math.min(offset, end));
         startAt(feed.key(), start);
+        if (readsUncommitted()) {
+            readUncommittedFrom(0);
+        }
         backlog.seek(feed, start);
         goOn(backlog);
+    }
+
+    /**
+     * Returns the offset from which a queue of one partition takes transactional records at once.
+     * It takes those below when they commit.
+     */
+    long uncommittedFrom() {
+        return uncommittedFrom;
+    }
+
+    boolean readsUncommitted() {
+        return uncommittedFrom != StoredQueue.COMMITTED_ONLY;
+    }
+
+    /** The offset is stored only with the whole {@link #state}. */
+    void readUncommittedFrom(long offset) {
+        uncommittedFrom = offset;
+        lane.delivery().readUncommitted(this, readsUncommitted());
     }
 
     /** Nothing below is its, though a transaction may commit it later. */
@@ -235,6 +261,7 @@ final class QueueReader implements CatchUpReader.Taker {
     void resume(StoredQueue stored) {
         notes.resume();
         starts = stored.starts;
+        readUncommittedFrom(stored.uncommittedFrom);
         stored.places.forEach(this::resume);
         join();
         if (retains()) {
@@ -384,7 +411,9 @@ final class QueueReader implements CatchUpReader.Taker {
     /** A log that has lost its end may commit once more what a consumer has already. */
     private boolean isNew(Backlog backlog, RecordView record) {
         long offset = record.offset();
-        boolean again = record.visibleAt() != offset && backlog.active().inFlight().has(offset);
+        boolean again =
+                record.visibleAt() != offset
+                        && (offset >= uncommittedFrom || backlog.active().inFlight().has(offset));
         return !again && !backlog.progress().beforeStart(offset) && filters.own(backlog, record);
     }
 
@@ -488,7 +517,8 @@ final class QueueReader implements CatchUpReader.Taker {
 
     /** Everything that is to outlive the process. */
     ByteBuf state() {
-        return QueueEvents.state(spec, source, starts, filters.grownTexts(), backlogs);
+        return QueueEvents.state(
+                spec, source, starts, uncommittedFrom, filters.grownTexts(), backlogs);
     }
 
     /** Has a start look at less, and forgets topics that are gone. */

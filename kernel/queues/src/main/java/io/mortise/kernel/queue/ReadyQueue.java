@@ -201,4 +201,9 @@ final class ReadyQueue implements PickingReader.Picker, Timed {
     public void goOn() {
         source.dispatcher().goOn();
     }
+
+    @Override
+    public boolean wantsAborted() {
+        return source.queue().readsUncommitted();
+    }
 }

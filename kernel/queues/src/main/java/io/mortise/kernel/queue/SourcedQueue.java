@@ -3,6 +3,7 @@
 package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.Feed;
+import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Reason;
 import io.mortise.spi.broker.AddressFilter;
@@ -96,6 +97,9 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
         }
         unread = Math.min(unread, end);
         long open = log.lastStableOffset(); // a transaction there is still to come
+        if (open >= reader().uncommittedFrom()) {
+            open = end;
+        }
         long toCome = Math.min(Math.max(open, backlog.progress().first()), unread);
         return new Position(
                 log.index(),
@@ -120,6 +124,37 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
                     reply.refuse(
                             Reason.NOT_READY,
                             "queue '" + spec().name() + "' reads no partition " + partition);
+                });
+    }
+
+    @Override
+    public boolean readsUncommitted() {
+        return reader().readsUncommitted();
+    }
+
+    @Override
+    public CompletionStage<Void> readUncommitted(boolean enabled, Executor executor) {
+        return this.<Void>ask(
+                executor,
+                reply -> {
+                    if (source.partition() < 0) {
+                        reply.refuse(
+                                Reason.UNSUPPORTED,
+                                "queue '" + spec().name() + "' reads more than one partition");
+                        return;
+                    }
+                    if (enabled != readsUncommitted()) {
+                        Backlog backlog =
+                                reader().backlog(
+                                                new PartitionKey(
+                                                        source.topic(), source.partition()));
+                        reader().readUncommittedFrom(
+                                        enabled
+                                                ? backlog.progress().looked()
+                                                : StoredQueue.COMMITTED_ONLY);
+                        reader().notes().again();
+                    }
+                    reader().notes().whenDurable(it -> complete(reply, null, it));
                 });
     }
 

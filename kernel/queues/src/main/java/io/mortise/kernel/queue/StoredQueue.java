@@ -22,6 +22,9 @@ final class StoredQueue {
     /** {@link Place#looked} in a partition that had no leader when a filter was added. */
     static final long UNSETTLED = -1;
 
+    /** The value of {@link #uncommittedFrom} for a queue that reads committed records only. */
+    static final long COMMITTED_ONLY = Long.MAX_VALUE;
+
     /** How the queue stands in one partition. */
     static final class Place {
         /** Everything that became visible below was looked at: what is left of it is known. */
@@ -118,6 +121,9 @@ final class StoredQueue {
 
     /** Where such a queue was told to begin, by partition. */
     Map<Integer, Long> starts = Map.of();
+
+    /** See {@link QueueReader#uncommittedFrom()}. */
+    long uncommittedFrom = COMMITTED_ONLY;
 
     final Set<String> filters = new LinkedHashSet<>();
     final Map<PartitionKey, Place> places = new HashMap<>();

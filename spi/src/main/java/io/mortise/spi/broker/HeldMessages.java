@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -50,6 +51,35 @@ public interface HeldMessages {
             int partition,
             List<HeldMessage> messages,
             @Nullable Once once);
+
+    /**
+     * Checks the limits of {@link #hold(String, Topic, int, List, Once)} without storing anything.
+     * This is for a caller that stores other data along with the messages and must store both or
+     * neither. Nothing is reserved, so a limit can be exceeded by what is admitted but not yet
+     * held.
+     *
+     * @return refused for the same reasons as {@code hold}
+     */
+    default CompletionStage<Admitted> admit(
+            String owner,
+            Topic topic,
+            int partition,
+            List<HeldMessage> messages,
+            @Nullable Once once) {
+        return CompletableFuture.completedFuture(
+                () -> hold(owner, topic, partition, messages, once));
+    }
+
+    /** Messages that have passed the limits. An instance that is not needed can be dropped. */
+    @ProviderType
+    interface Admitted {
+        /**
+         * Holds the messages and completes with the id of the first, or -1 if they were held
+         * before. Fails only if the topic was deleted, storage fails or the broker stops. Call it
+         * at most once.
+         */
+        CompletionStage<Long> hold();
+    }
 
     /**
      * Decides that an {@linkplain HeldMessage#UNDECIDED undecided} message is to be appended.

@@ -65,6 +65,23 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     /** Why no call is served any more. */
     private @Nullable Refusal over;
 
+    /** The messages of one call. */
+    private record Batch(
+            String owner,
+            Topic topic,
+            int partition,
+            List<HeldMessage> messages,
+            long bytes,
+            @Nullable Once once) {
+        Batch {
+            messages = List.copyOf(messages);
+        }
+
+        boolean isDuplicate(Holding holding) {
+            return once != null && holding.knows(once);
+        }
+    }
+
     private record Call<T>(
             Function<Holding, CompletionStage<T>> work, CompletableFuture<T> answer) {
         void run(Holding on) {
@@ -131,24 +148,61 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         if (refusal != null) {
             return CompletableFuture.failedFuture(refusal.asException());
         }
-        var to = new PartitionKey(topic.id(), partition);
-        long now = services.clock().wallMillis();
-        List<Stored> stored = messages.stream().map(it -> new Stored(owner, to, now, it)).toList();
+        return store(new Batch(owner, topic, partition, messages, bytes, once), false);
+    }
+
+    @Override
+    public CompletionStage<Admitted> admit(
+            String owner,
+            Topic topic,
+            int partition,
+            List<HeldMessage> messages,
+            @Nullable Once once) {
+        long bytes = messages.stream().mapToLong(HeldRecords::bytes).sum();
+        Refusal refusal = refusal(topic, partition, messages, bytes);
+        if (refusal != null) {
+            return CompletableFuture.failedFuture(refusal.asException());
+        }
+        var batch = new Batch(owner, topic, partition, messages, bytes, once);
+        return call(
+                holding -> {
+                    if (!batch.isDuplicate(holding)) {
+                        checkLimits(holding, topic, batch.messages());
+                    }
+                    return completedFuture(() -> store(batch, true));
+                });
+    }
+
+    private CompletionStage<Long> store(Batch batch, boolean admitted) {
+        long bytes = batch.bytes();
         unwrittenBytes.addAndGet(bytes);
-        CompletableFuture<Long> answer = call(holding -> hold(holding, topic, stored, once));
+        CompletableFuture<Long> answer = call(holding -> store(holding, batch, admitted));
         answer.whenComplete((_, _) -> unwrittenBytes.addAndGet(-bytes));
         return answer;
     }
 
-    private CompletionStage<Long> hold(
-            Holding holding, Topic topic, List<Stored> messages, @Nullable Once once) {
-        if (once != null && holding.knows(once)) {
+    private CompletionStage<Long> store(Holding holding, Batch batch, boolean admitted) {
+        if (batch.isDuplicate(holding)) {
             return holding.durable().thenApply(_ -> -1L);
         }
+        Topic topic = batch.topic();
         if (services.topics().find(topic.id()) == null) {
             throw new RefusedException(
                     Reason.UNKNOWN_TOPIC, "topic '" + topic.name() + "' was deleted");
         }
+        if (!admitted) {
+            checkLimits(holding, topic, batch.messages());
+        }
+        var to = new PartitionKey(topic.id(), batch.partition());
+        long now = services.clock().wallMillis();
+        return holding.hold(
+                batch.messages().stream()
+                        .map(it -> new Stored(batch.owner(), to, now, it))
+                        .toList(),
+                batch.once());
+    }
+
+    private void checkLimits(Holding holding, Topic topic, List<HeldMessage> messages) {
         String fullDisk = holding.fullDisk();
         if (fullDisk != null) {
             throw new RefusedException(
@@ -159,9 +213,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
                             + fullDisk);
         }
         long undecided =
-                messages.stream()
-                        .filter(it -> it.message().dueMillis() == HeldMessage.UNDECIDED)
-                        .count();
+                messages.stream().filter(it -> it.dueMillis() == HeldMessage.UNDECIDED).count();
         Refusal refusal = limits.refusal(holding.index(), topic, messages.size(), undecided);
         if (refusal == null && (undecided > 0 || HeldLimits.hasMany(holding.index(), topic))) {
             refusal = services.memory().admit("a delayed or uncommitted message");
@@ -169,7 +221,6 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         if (refusal != null) {
             throw refusal.asException();
         }
-        return holding.hold(messages, once);
     }
 
     private @Nullable Refusal refusal(

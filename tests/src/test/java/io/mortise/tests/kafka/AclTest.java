@@ -23,6 +23,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -103,6 +104,21 @@ class AclTest {
         assertThat(broker.audit())
                 .contains("CreateAcls", "DeleteAcls", "acl User:ann", "'pattern':'pla'");
         ann.disconnect();
+    }
+
+    @Test
+    void namingADeadLetterTopicNeedsTheRightToWriteToIt() throws Exception {
+        broker.user("dora");
+        acls.run("--add --allow-principal User:dora --operation All --group letters");
+        try (Admin dora = broker.admin("dora")) {
+            var configs = new ConfigWalk(dora, ConfigResource.Type.GROUP);
+            String config = "errors.deadletterqueue.topic.name";
+            assertThatThrownBy(() -> configs.set("letters", config, "letters"))
+                    .hasMessageContaining("no right to write");
+            acls.run("--add --allow-principal User:dora --operation Write --topic letters");
+            configs.set("letters", config, "letters");
+            assertThat(configs.describe("letters").get(config).value()).isEqualTo("letters");
+        }
     }
 
     @Test

@@ -124,19 +124,14 @@ class EveryGroupConfigTest {
                         "share.auto.offset.reset",
                         "share.record.lock.duration.ms",
                         "share.delivery.count.limit",
-                        "share.renew.acknowledge.enable")) {
+                        "share.renew.acknowledge.enable",
+                        "share.isolation.level",
+                        "errors.deadletterqueue.topic.name",
+                        "errors.deadletterqueue.copy.record.enable")) {
             walk.addShownBy(config, "kafka/ShareGroupsTest");
         }
         walk.addShownBy("share.partition.max.record.locks", "kafka/ShareSessionsTest");
-        walk.add(
-                "share.isolation.level",
-                listed -> {
-                    assertThat(listed.value()).isEqualTo("read_committed");
-                    walk.set("isolated", listed.name(), "read_committed");
-                    assertThatThrownBy(
-                                    () -> walk.set("isolated", listed.name(), "read_uncommitted"))
-                            .hasMessageContaining("committed records only");
-                });
+
         return walk.tests("any");
     }
 
@@ -241,6 +236,13 @@ class EveryGroupConfigTest {
         assertThatThrownBy(() -> walk.set("same", HEARTBEAT, "soon"))
                 .hasCauseInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContainingAll(HEARTBEAT, "soon");
+        assertThatThrownBy(
+                        () ->
+                                walk.set(
+                                        "same",
+                                        "errors.deadletterqueue.topic.name",
+                                        "__consumer_offsets"))
+                .hasMessageContaining("does not start with __");
         assertThatThrownBy(() -> walk.set("same", "colour", "red"))
                 .hasMessageContaining("Unknown group config name: colour");
         assertThatThrownBy(() -> walk.set("", HEARTBEAT, "6000"))

@@ -11,6 +11,8 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.FreePorts;
 
 import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,11 +28,11 @@ class ShareGroupKillTest {
     @TempDir Path home;
 
     @Test
-    void acknowledgementsAndDeliveryCountsAreKept() throws Exception {
+    void acknowledgementsDeliveryCountsAndDeadLettersAreKept() throws Exception {
         int port = FreePorts.next();
         JavaProcess broker = start(port, "first.log");
         try (var clients = new ShareClients(port)) {
-            clients.prepare("jobs", 1);
+            clients.prepare("jobs", 1, "errors.deadletterqueue.topic.name=dead");
             clients.produce("jobs", 0, 6);
             try (var member = clients.explicitMember("jobs", 6)) {
                 var types =
@@ -45,11 +47,44 @@ class ShareGroupKillTest {
                 broker.close();
                 broker = start(port, "second.log");
                 clients.awaitStanding("jobs", "jobs-0 at 1 lag 2");
+
+                clients.prepare("dead", 1); // the letter has waited for its topic
+                try (var reader = clients.member("dead")) {
+                    var letter = ShareClients.poll(reader, 1).getFirst();
+                    assertThat(letter.headers().lastHeader("__dlq.errors.offset").value())
+                            .asString()
+                            .isEqualTo("3");
+                    assertThat(letter.value()).isNull();
+                }
+
                 clients.produce("jobs", 6, 7);
                 assertThat(counted(settle(member, 3, _ -> AcknowledgeType.ACCEPT)))
                         .containsExactly("1x2", "4x2", "6x1");
                 assertThat(clients.standing("jobs")).containsExactly("jobs-0 at 7 lag 0");
             }
+        } finally {
+            broker.close();
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void anUncommittedRecordIsNotRepeatedByACommitAfterTheRestart() throws Exception {
+        int port = FreePorts.next();
+        JavaProcess broker = start(port, "first.log");
+        try (var clients = new ShareClients(port);
+                var producer = clients.producer("transactional.id", "jobs")) {
+            clients.prepare("jobs", 1, "share.isolation.level=read_uncommitted");
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("jobs", "open")).get();
+            try (var member = clients.explicitMember("jobs", 1)) {
+                settle(member, 1, _ -> AcknowledgeType.ACCEPT);
+            }
+            broker.close();
+            broker = start(port, "second.log");
+            producer.commitTransaction();
+            clients.awaitStanding("jobs", "jobs-0 at 2 lag 0");
         } finally {
             broker.close();
         }

@@ -321,6 +321,101 @@ class ShareGroupsTest {
     }
 
     @Test
+    void readUncommittedDeliversOpenAndAbortedTransactionsOnce() throws Exception {
+        clients.prepare("dirty", 1, "share.isolation.level=read_uncommitted");
+        try (var producer = clients.producer("transactional.id", "dirty");
+                var member = clients.member("dirty")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("dirty", "aborted")).get();
+            producer.abortTransaction();
+            assertThat(values(poll(member, 1))).containsExactly("aborted");
+
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("dirty", "open")).get();
+            assertThat(values(poll(member, 1))).containsExactly("open");
+            commit(member);
+            clients.awaitStanding("dirty", "dirty-0 at 3 lag 0");
+            producer.commitTransaction();
+            clients.awaitStanding("dirty", "dirty-0 at 4 lag 0");
+        }
+    }
+
+    @Test
+    void changingTheIsolationLevelLosesNothingOfAnOpenTransaction() throws Exception {
+        clients.prepare("switch", 1);
+        try (var producer = clients.producer("transactional.id", "switch");
+                var member = clients.member("switch")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("switch", "before")).get();
+            clients.produce("switch", 0, 1);
+            assertThat(values(poll(member, 1))).containsExactly("0");
+
+            clients.configure("switch", "share.isolation.level=read_uncommitted");
+            producer.send(new ProducerRecord<>("switch", "after")).get();
+            assertThat(values(poll(member, 1))).containsExactly("after");
+            producer.commitTransaction();
+            assertThat(values(poll(member, 1))).containsExactly("before");
+            commit(member);
+            clients.awaitStanding("switch", "switch-0 at 4 lag 0");
+        }
+    }
+
+    @Test
+    void aBadRecordDoesNotUseUpTheAttemptsOfOthersAndBecomesADeadLetter() throws Exception {
+        clients.prepare("poison.dead", 1);
+        clients.prepare(
+                "poison",
+                3,
+                "errors.deadletterqueue.topic.name=poison.dead",
+                "errors.deadletterqueue.copy.record.enable=true");
+        clients.produce("poison", 0, 30);
+        List<String> handled = new ArrayList<>();
+        try (var member = clients.member("poison", "share.acknowledgement.mode", "explicit")) {
+            for (int failures = 0; failures < 5 || handled.size() < 29; ) {
+                var records = poll(member, 1);
+                boolean fails = values(records).contains("0");
+                records.forEach(
+                        it ->
+                                member.acknowledge(
+                                        it,
+                                        fails ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT));
+                commit(member);
+                if (fails) {
+                    failures++;
+                } else {
+                    handled.addAll(values(records));
+                }
+            }
+        }
+        assertThat(handled).containsExactlyInAnyOrderElementsOf(numbers(1, 30));
+        try (var member = clients.member("poison.dead")) {
+            var letters = poll(member, 1);
+            assertThat(values(letters)).containsExactly("0");
+            assertThat(letters.getFirst().headers())
+                    .map(it -> it.key() + "=" + new String(it.value(), UTF_8))
+                    .contains(
+                            "__dlq.errors.topic=poison",
+                            "__dlq.errors.group=poison",
+                            "__dlq.errors.offset=0",
+                            "__dlq.errors.message=The record reached the delivery count limit.");
+        }
+    }
+
+    @Test
+    void aPartitionThatNeverHadARecordHasNoStartOffset() throws Exception {
+        clients.prepare("half", 2);
+        try (var producer = clients.producer();
+                var member = clients.member("half")) {
+            producer.send(new ProducerRecord<>("half", 1, "k", "v"));
+            poll(member, 1);
+            commit(member);
+            assertThat(clients.standing("half")).containsExactly("half-1 at 1 lag 0");
+        }
+    }
+
+    @Test
     void deletedRecordsAreSkippedAndOffsetsAreSetOnlyWithoutMembers() throws Exception {
         clients.prepare("trimmed", 1);
         clients.produce("trimmed", 0, 10);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.kafka.coordinator;
 
+import io.mortise.protocol.kafka.share.DeadLetterTopic;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -13,7 +14,6 @@ import io.mortise.spi.runtime.Scheduler;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,14 +45,15 @@ public final class GroupConfigs implements AutoCloseable {
 
     private static final int LONGEST_GROUP_ID = 1_000;
 
-    /** Share groups read through the kernel's queues, which see nothing else. */
+    /** Kafka's default is read_uncommitted. */
     private static final ConfigKey ISOLATION =
             new ConfigKey(
                     GroupConfig.SHARE_ISOLATION_LEVEL_CONFIG,
                     "string",
                     "read_committed",
-                    "Only read_committed: share groups never get records of open or aborted"
-                            + " transactions.");
+                    "With read_committed, a share group gets the records of a transaction when it"
+                            + " commits. With read_uncommitted, it gets them at once, even if it"
+                            + " aborts.");
 
     private final Definitions definitions;
     private final Scheduler scheduler;
@@ -115,9 +117,11 @@ public final class GroupConfigs implements AutoCloseable {
     private List<ConfigKey> loadKeys() {
         Map<String, ?> ofBroker = Groups.config(settings).values();
         List<ConfigKey> keys = new ArrayList<>();
-        for (ConfigDef.ConfigKey key : GroupConfig.CONFIG_DEF.configKeys().values()) {
+        for (ConfigDef.ConfigKey key : definition().configKeys().values()) {
             Object standard =
-                    GroupConfig.brokerSynonym(key.name)
+                    Optional.of(key.name)
+                            .filter(GroupConfig.CONFIG_DEF.names()::contains)
+                            .flatMap(GroupConfig::brokerSynonym)
                             .<Object>map(ofBroker::get)
                             .orElse(key.defaultValue);
             keys.add(
@@ -189,18 +193,27 @@ public final class GroupConfigs implements AutoCloseable {
     private Map<String, String> normalised(Map<String, String> configs) {
         AbstractConfig broker = Groups.config(settings);
         GroupConfig.validate(
-                configs, new GroupCoordinatorConfig(broker), new ShareGroupConfig(broker));
-        Map<String, Object> parsed = GroupConfig.CONFIG_DEF.parse(configs);
+                forCoordinator(configs),
+                new GroupCoordinatorConfig(broker),
+                new ShareGroupConfig(broker));
+        Map<String, Object> parsed = definition().parse(configs);
         Map<String, String> normalised = new TreeMap<>();
         configs.keySet().forEach(key -> normalised.put(key, String.valueOf(parsed.get(key))));
-        String isolation = normalised.get(ISOLATION.name());
-        if (isolation != null && !isolation.equals(ISOLATION.defaultValue())) {
-            throw new ConfigException(
-                    ISOLATION.name(),
-                    isolation,
-                    "share groups read committed records only; leave it unset");
-        }
         return normalised;
+    }
+
+    private static ConfigDef definition() {
+        return DeadLetterTopic.define(GroupConfig.CONFIG_DEF);
+    }
+
+    /**
+     * Returns the configs that Kafka's coordinator knows, with this broker's default isolation
+     * level.
+     */
+    static Map<String, String> forCoordinator(Map<String, String> configs) {
+        Map<String, String> known = new TreeMap<>(DeadLetterTopic.otherConfigs(configs));
+        known.putIfAbsent(ISOLATION.name(), ISOLATION.defaultValue());
+        return known;
     }
 
     private static String prefix(TenantId tenant) {

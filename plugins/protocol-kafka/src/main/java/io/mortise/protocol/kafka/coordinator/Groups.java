@@ -5,7 +5,9 @@ package io.mortise.protocol.kafka.coordinator;
 
 import com.yammer.metrics.core.MetricsRegistry;
 
+import io.mortise.protocol.kafka.share.DeadLetterTopic;
 import io.mortise.protocol.kafka.share.ShareQueues;
+import io.mortise.protocol.kafka.share.ShareSettings;
 import io.mortise.spi.broker.Partition.TransactionEnd;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.MemoryBudget;
@@ -96,7 +98,9 @@ public final class Groups implements Elected, AutoCloseable {
         var groupConfigs =
                 new GroupConfigManager(
                         groupConfig.extractGroupConfigMap(shareConfig), groupConfig, shareConfig);
-        var shareState = new QueuePersister(queues, new ShareConfigs(groupConfigs, shareConfig));
+        var shareState =
+                new QueuePersister(
+                        queues, new ShareConfigs(groupConfigs, shareConfig, queues.deadLetters()));
         Time time = new ClockTime(clock);
         writer = new LogPartitionWriter(log);
         timer = new SystemTimerReaper("kafka-group-timer", new SystemTimer("kafka-group-timer"));
@@ -165,7 +169,14 @@ public final class Groups implements Elected, AutoCloseable {
 
     /** The configs that are set on a group from now on; empty: none. */
     void configure(String groupId, Map<String, String> configs) {
-        service.updateGroupConfig(groupId, Utils.mkProperties(configs));
+        share.queues().deadLetters().setTopic(groupId, DeadLetterTopic.of(configs));
+        service.updateGroupConfig(
+                groupId, Utils.mkProperties(GroupConfigs.forCoordinator(configs)));
+        ShareSettings settings = share.settings(groupId);
+        if (settings.deadLetters() != null || settings.readsUncommitted()) {
+            // These take effect without a member; the other settings are applied by the next fetch.
+            share.queues().configure(groupId, () -> share.settings(groupId));
+        }
     }
 
     /** The partition that holds a group. */
@@ -297,6 +308,7 @@ public final class Groups implements Elected, AutoCloseable {
 
     @Override
     public void close() {
+        share.queues().deadLetters().close();
         service.shutdown();
         Utils.closeQuietly(timer, "group timer");
         metrics.close();

@@ -132,7 +132,8 @@ record QueuePersister(ShareQueues queues, ShareConfigs configs)
             @Nullable Throwable thrown) {
         long start = PartitionFactory.UNINITIALIZED_START_OFFSET;
         long complete = PartitionFactory.UNINITIALIZED_DELIVERY_COMPLETE_COUNT;
-        if (thrown == null && found.isPresent()) {
+        // Like Kafka, report no start offset for a partition that has never had a record.
+        if (thrown == null && found.isPresent() && found.get().endOffset() > 0) {
             start = found.get().firstUnsettled();
             complete = Math.max(0, found.get().endOffset() - start - found.get().unsettled());
         }

@@ -5,6 +5,7 @@ package io.mortise.protocol.kafka.handler;
 import io.mortise.protocol.kafka.coordinator.GroupConfigs;
 import io.mortise.protocol.kafka.mapping.RefusalErrors;
 import io.mortise.protocol.kafka.session.KafkaConnection;
+import io.mortise.protocol.kafka.share.DeadLetterTopic;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
@@ -110,6 +111,10 @@ final class ConfigChange {
             failure.failed(Errors.GROUP_AUTHORIZATION_FAILED, "no right to alter configs");
         } else if (fault != null) {
             failure.failed(Errors.INVALID_REQUEST, fault);
+        } else if (!edits.edits().stream().allMatch(edit -> mayApply(edit.name(), edit.value()))) {
+            failure.failed(
+                    Errors.TOPIC_AUTHORIZATION_FAILED,
+                    "no right to write to the dead-letter topic");
         } else {
             completions.add(
                     groups.alter(
@@ -119,6 +124,14 @@ final class ConfigChange {
                             validateOnly),
                     failure);
         }
+    }
+
+    /** The broker writes dead letters on behalf of the user who names their topic. */
+    private boolean mayApply(String config, @Nullable String value) {
+        return !config.equals(DeadLetterTopic.NAME_CONFIG)
+                || value == null
+                || value.isBlank()
+                || Access.topic(connection.identity(), Operation.WRITE, value.trim());
     }
 
     private static Map<String, String> edited(Map<String, String> own, ConfigEdits edits) {

@@ -139,7 +139,12 @@ final class AcquiredBatches {
 
     /** Hands the records over; nothing is added afterwards. */
     void answer(PartitionData answer) {
+        answer.setRecords(build()).setAcquiredRecords(ranges);
+    }
+
+    /** Returns the batches. No record may be added afterwards. */
+    MemoryRecords build() {
         endBatch();
-        answer.setRecords(MemoryRecords.readableRecords(out.flip())).setAcquiredRecords(ranges);
+        return MemoryRecords.readableRecords(out.flip());
     }
 }

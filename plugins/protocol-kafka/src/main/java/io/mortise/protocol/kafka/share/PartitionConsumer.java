@@ -10,7 +10,6 @@ import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
-import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.TopicQueue;
 import io.netty.buffer.ByteBuf;
 
@@ -51,6 +50,8 @@ final class PartitionConsumer implements QueueListener {
     /** Whether it has turned down a record since the last fetch began. */
     private boolean refused;
 
+    private boolean crowdedOut;
+
     // Of the fetch under way.
     private @Nullable ShareFetch fetch;
     private @Nullable AcquiredBatches acquired;
@@ -75,11 +76,8 @@ final class PartitionConsumer implements QueueListener {
         return locks.size() > 0;
     }
 
-    /** Has the queue follow the group's configs. */
-    void configure(QueueOptions options, Executor loop) {
-        if (!queue.spec().options().equals(options)) {
-            queue.change(options, loop); // if it fails, the next fetch tries again
-        }
+    TopicQueue queue() {
+        return queue;
     }
 
     // Fetching.
@@ -89,6 +87,7 @@ final class PartitionConsumer implements QueueListener {
         fetch = begun;
         expectsMore = refused;
         refused = false;
+        crowdedOut = false;
         prefetch(locks.size() + records);
         consumer.resume();
     }
@@ -112,6 +111,7 @@ final class PartitionConsumer implements QueueListener {
         StoredMessage record = delivery.stored();
         ByteBuf fields = Objects.requireNonNull(delivery.recordFields());
         AcquiredBatches batches = acquired;
+        crowdedOut = batches == null && current.tooLargeFor(delivery);
         // Offsets rise within a response: what somebody gave back meanwhile is for the next one.
         boolean fits =
                 batches == null ? current.mayRead(topic()) : record.offset() > batches.lastOffset();
@@ -146,6 +146,14 @@ final class PartitionConsumer implements QueueListener {
             prefetch(locks.size() + current.room()); // other partitions may not use their part
         }
         current.progressed();
+    }
+
+    /**
+     * Returns true if records of other partitions kept a record near its delivery limit out of the
+     * last response. The next fetch then serves only this partition, so that it does not starve.
+     */
+    boolean crowdedOut() {
+        return crowdedOut;
     }
 
     /** Whether records are likely to be on their way. */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,12 @@ final class ShareFetch {
     /** For how long an answer waits for records that are on their way from a queue. */
     private static final long LINGER_MILLIS = 2;
 
+    /**
+     * The longest wait of a fetch that serves one partition only: another member may have taken its
+     * record.
+     */
+    private static final long EXCLUSIVE_WAIT_MILLIS = 100;
+
     private final Request<ShareFetchRequestData> request;
     private final ShareScope scope;
     private final Map<PartitionId, PartitionConsumer> consumers = new LinkedHashMap<>();
@@ -47,6 +54,10 @@ final class ShareFetch {
     private boolean full;
     private boolean ended;
     private int records;
+
+    /** The requested number of records, or fewer if one of them is near its delivery limit. */
+    private int recordLimit;
+
     private long bytes;
 
     ShareFetch(Request<ShareFetchRequestData> request, ShareScope scope) {
@@ -54,6 +65,7 @@ final class ShareFetch {
         this.scope = scope;
         this.traced = scope.tracing().active() ? request.peer() : null;
         this.maxRecords = Math.min(request.message().maxRecords(), MOST_RECORDS);
+        this.recordLimit = maxRecords;
         long room = request.connection().memory().responseRoom() / 2;
         this.maxBytes = Math.min(request.message().maxBytes(), Math.clamp(room, 1, MOST_BYTES));
     }
@@ -88,11 +100,18 @@ final class ShareFetch {
      * @param acknowledged completes on the loop
      */
     void start(CompletionStage<Map<PartitionId, ApiError>> acknowledged) {
+        long maxWaitMillis = scope.settings().lockMillis() / 2;
+        var crowdedOut =
+                consumers.values().stream().filter(PartitionConsumer::crowdedOut).findFirst();
+        if (crowdedOut.isPresent()) {
+            consumers.values().retainAll(Set.of(crowdedOut.get()));
+            maxWaitMillis = EXCLUSIVE_WAIT_MILLIS;
+        }
         if (consumers.isEmpty() && answers.isEmpty()) {
             gathered.complete(null);
         } else {
             // Also where all partitions fail: clients ask again at once.
-            wake(Math.min(request.message().maxWaitMs(), scope.settings().lockMillis() / 2));
+            wake(Math.min(request.message().maxWaitMs(), maxWaitMillis));
         }
         consumers
                 .values()
@@ -116,15 +135,29 @@ final class ShareFetch {
         return scope.mayRead().test(topic);
     }
 
+    /**
+     * Returns true if the response already has too many records for one that is near its delivery
+     * limit.
+     */
+    boolean tooLargeFor(QueueDelivery delivery) {
+        int limit = recordLimit(delivery);
+        return limit < maxRecords && records >= limit;
+    }
+
+    private int recordLimit(QueueDelivery delivery) {
+        return scope.settings().maxRecords(maxRecords, delivery.returns());
+    }
+
     /** Counts a record in, if there is room; there is always room for the first. */
     boolean admit(QueueDelivery delivery, int size) {
-        if (full || records > 0 && bytes + size > maxBytes) {
+        if (full || tooLargeFor(delivery) || records > 0 && bytes + size > maxBytes) {
             full = true;
             return false;
         }
         records++;
         bytes += size;
-        full = records == maxRecords;
+        recordLimit = Math.min(recordLimit, recordLimit(delivery));
+        full = records == recordLimit;
         if (traced != null) {
             scope.tracing()
                     .delivered(
@@ -138,7 +171,7 @@ final class ShareFetch {
 
     /** How many more records it takes. */
     int room() {
-        return full ? 0 : maxRecords - records;
+        return full ? 0 : recordLimit - records;
     }
 
     /** A partition has brought records. */

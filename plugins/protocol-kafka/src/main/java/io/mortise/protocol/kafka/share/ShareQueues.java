@@ -9,6 +9,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSource;
 import io.mortise.spi.queue.QueueSpec;
 import io.mortise.spi.queue.TopicQueue;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -32,13 +34,55 @@ import java.util.function.Supplier;
  */
 public final class ShareQueues {
     private static final Executor DIRECT = Runnable::run;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ProtocolContext context;
     private final TenantId tenant;
+    private final DeadLetters deadLetters;
 
     public ShareQueues(ProtocolContext context, TenantId tenant) {
         this.context = context;
         this.tenant = tenant;
+        this.deadLetters = new DeadLetters(context);
+    }
+
+    /** Returns the groups' dead-letter topics. The owner of this object closes them. */
+    public DeadLetters deadLetters() {
+        return deadLetters;
+    }
+
+    /** Applies a group's settings to all of its queues, as soon as the broker's queues are open. */
+    public void configure(String group, Supplier<ShareSettings> settings) {
+        TopicQueues queues = context.queues().topicQueues();
+        if (queues == null || !queues.ready()) {
+            context.scheduler().schedule(() -> configure(group, settings), RETRY_NANOS);
+            return;
+        }
+        for (TopicQueue queue : queues.all(tenant)) {
+            var partition =
+                    new PartitionId(
+                            TopicIds.kafka(queue.source().topic()), queue.source().partition());
+            if (queue.spec().name().equals(name(group, partition))) {
+                configure(group, queue, settings.get());
+            }
+        }
+    }
+
+    /**
+     * Applies a group's settings to one queue. Each fetch calls this, which retries a failed
+     * change.
+     */
+    void configure(String group, TopicQueue queue, ShareSettings settings) {
+        QueueOptions options = settings.options();
+        if (!queue.spec().options().equals(options)) {
+            queue.change(options, DIRECT);
+        }
+        if (queue.readsUncommitted() != settings.readsUncommitted()) {
+            queue.readUncommitted(settings.readsUncommitted(), DIRECT);
+        }
+        if (settings.deadLetters() != null) {
+            deadLetters.forward(group, queue);
+        }
     }
 
     private static String name(String group, PartitionId partition) {
@@ -76,7 +120,15 @@ public final class ShareQueues {
      *
      * @param offset as for {@link TopicQueue#seek}
      */
-    public CompletionStage<TopicQueue> begin(
+    public CompletionStage<?> begin(
+            String group, PartitionId partition, long offset, ShareSettings settings) {
+        // A new queue skips uncommitted records until it is configured, so it has to start over.
+        return settings.readsUncommitted() && find(group, partition) == null
+                ? reset(group, partition, offset, settings)
+                : declare(group, partition, offset, settings);
+    }
+
+    private CompletionStage<TopicQueue> declare(
             String group, PartitionId partition, long offset, ShareSettings settings) {
         return attempt(
                 () -> {
@@ -97,8 +149,12 @@ public final class ShareQueues {
     /** Has a group begin anew at an offset, whatever it has acknowledged. */
     public CompletionStage<Void> reset(
             String group, PartitionId partition, long offset, ShareSettings settings) {
-        return begin(group, partition, offset, settings)
-                .thenCompose(queue -> queue.seek(partition.index(), offset, DIRECT));
+        return declare(group, partition, offset, settings)
+                .thenCompose(
+                        queue -> {
+                            configure(group, queue, settings);
+                            return queue.seek(partition.index(), offset, DIRECT);
+                        });
     }
 
     /** Forgets how far a group is in a partition, if it has begun there. */

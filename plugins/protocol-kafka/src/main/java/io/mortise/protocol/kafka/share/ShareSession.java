@@ -5,7 +5,6 @@ package io.mortise.protocol.kafka.share;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
-import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.TopicQueue;
 
 import org.apache.kafka.common.message.ShareFetchRequestData;
@@ -119,8 +118,7 @@ public final class ShareSession {
         fetch = next;
         if (next.wantsRecords()
                 && request.message().shareSessionEpoch() != ShareSessions.LAST_EPOCH) {
-            QueueOptions options = scope.settings().options();
-            fetched.forEach(partition -> join(next, partition, options, scope));
+            fetched.forEach(partition -> join(next, partition, scope));
         }
         fetched.removeIf(partition -> !exists(partition, scope)); // told once
         next.start(acknowledged);
@@ -147,12 +145,11 @@ public final class ShareSession {
                 && partition.index() < topic.partitionCount();
     }
 
-    private void join(
-            ShareFetch next, PartitionId partition, QueueOptions options, ShareScope scope) {
+    private void join(ShareFetch next, PartitionId partition, ShareScope scope) {
         Errors error = error(scope.topics().apply(partition.topicId()), partition, scope);
         PartitionConsumer consumer = error == Errors.NONE ? consumer(partition, scope) : null;
         if (consumer != null) {
-            consumer.configure(options, loop);
+            scope.queues().configure(group, consumer.queue(), scope.settings());
             next.add(partition, consumer);
         } else {
             next.fail(partition, error == Errors.NONE ? Errors.UNKNOWN_TOPIC_OR_PARTITION : error);

@@ -1,0 +1,67 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.share;
+
+import io.mortise.protocol.kafka.mapping.TopicNames;
+
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The dead-letter configs of a share group. They have the names of KIP-1191, which the embedded
+ * coordinator of Kafka 4.3 does not know.
+ *
+ * @param copiesRecords whether a dead letter includes the key, value and headers of its record
+ */
+public record DeadLetterTopic(String name, boolean copiesRecords) {
+    public static final String NAME_CONFIG = "errors.deadletterqueue.topic.name";
+    private static final String COPY_CONFIG = "errors.deadletterqueue.copy.record.enable";
+
+    /** Adds the definitions of these configs to a copy of {@code base}. */
+    public static ConfigDef define(ConfigDef base) {
+        return new ConfigDef(base)
+                .define(
+                        NAME_CONFIG,
+                        ConfigDef.Type.STRING,
+                        "",
+                        DeadLetterTopic::validateName,
+                        ConfigDef.Importance.MEDIUM,
+                        "The topic that receives a record for each one that the share group rejects"
+                                + " or delivers too often. Empty for none.")
+                .define(
+                        COPY_CONFIG,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        ConfigDef.Importance.MEDIUM,
+                        "Whether a dead letter includes the key, value and headers of the original"
+                                + " record.");
+    }
+
+    private static void validateName(String config, Object value) {
+        String name = (String) value;
+        if (!name.isEmpty() && (!TopicNames.legal(name) || name.startsWith("__"))) {
+            throw new ConfigException(
+                    config, value, "must be a topic name that does not start with __");
+        }
+    }
+
+    /** Reads a group's configs. Returns null if they name no dead-letter topic. */
+    public static @Nullable DeadLetterTopic of(Map<String, String> configs) {
+        String name = configs.getOrDefault(NAME_CONFIG, "").trim();
+        return name.isEmpty()
+                ? null
+                : new DeadLetterTopic(name, Boolean.parseBoolean(configs.get(COPY_CONFIG)));
+    }
+
+    /** Returns a group's configs without the dead-letter configs. */
+    public static Map<String, String> otherConfigs(Map<String, String> configs) {
+        Map<String, String> others = new HashMap<>(configs);
+        others.remove(NAME_CONFIG);
+        others.remove(COPY_CONFIG);
+        return others;
+    }
+}

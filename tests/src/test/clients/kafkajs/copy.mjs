@@ -17,7 +17,7 @@ async function producer(options) {
 
 /** Reads `count` records in a group, and hands them to `use` while it is still a member. */
 async function consume(topic, groupId, use) {
-    const consumer = kafka.consumer({groupId, maxWaitTimeInMs: 100});
+    const consumer = kafka.consumer({groupId, maxWaitTimeInMs: 100, maxBytesPerPartition: 1024});
     await consumer.connect();
     await consumer.subscribe({topic, fromBeginning: true});
     const records = [];
@@ -54,3 +54,5 @@ await consume(`${name}-out`, `${name}-read`, async (records, ends, consumer) => 
     records.forEach(it => console.log(`read ${it.value}`));
     await consumer.commitOffsets(ends);
 });
+
+await consume('gaps', `${name}-gaps`, records => records.forEach(it => console.log(`gaps ${it.value}`)));

@@ -17,6 +17,7 @@ BROKER = {"bootstrap.servers": os.environ["URL"]}
 def consume(topic, group):
     """A member of the group, and COUNT records that it has read."""
     settings = dict(it.split("=") for it in sys.argv[2:])
+    settings["max.partition.fetch.bytes"] = 1024
     consumer = Consumer({**BROKER, **settings, "group.id": group, "auto.offset.reset": "earliest", "enable.auto.commit": False})
     consumer.subscribe([topic])
     records = consumer.consume(COUNT, timeout=120)
@@ -47,4 +48,9 @@ consumer, records = consume(f"{NAME}-out", f"{NAME}-read")
 for record in records:
     print("read", record.value().decode())
 consumer.commit(asynchronous=False)
+consumer.close()
+
+consumer, records = consume("gaps", f"{NAME}-gaps")
+for record in records:
+    print("gaps", record.value().decode())
 consumer.close()

@@ -12,6 +12,8 @@ import io.mortise.tests.amqp.ForeignProgram;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +30,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +42,7 @@ import java.util.stream.IntStream;
  * <p>Every library does the same for a name N: it writes 100 records to {@code N-in}; reads them in
  * the group {@code N-copy}; copies them to {@code N-out} with the group's offsets, in a transaction
  * that it aborts and in one that it commits; reads {@code N-out} in the group {@code N-read},
- * prints each record and commits.
+ * prints each record and commits. Then it reads and prints the {@link TopicWithGaps}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -55,6 +58,11 @@ class ClientProgramsTest {
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
+        // Written before a restart, so that the clients read it from files.
+        try (var earlier = new KafkaBroker(folder.resolve("data"), TopicWithGaps.BROKER_CONFIG);
+                var itsAdmin = earlier.admin()) {
+            TopicWithGaps.create(earlier, itsAdmin);
+        }
         broker = new KafkaBroker(folder.resolve("data"));
         admin = broker.admin();
     }
@@ -96,6 +104,36 @@ class ClientProgramsTest {
         copies(protocol, List.of(python, pythonCopy(), protocol, "group.protocol=" + protocol));
     }
 
+    /** This library has no transactions: it also returns aborted records and markers. */
+    @Test
+    void kafkaPythonReadsPastGaps() throws Exception {
+        ForeignProgram.needPython("kafka");
+        Path script = ForeignProgram.CLIENTS.resolve("python/kafka_python_gaps.py");
+        assertThat(gapValues(run(List.of(ForeignProgram.PYTHON, script.toString())).finish()))
+                .filteredOn(it -> it.startsWith("kept"))
+                .isEqualTo(TopicWithGaps.VALUES);
+    }
+
+    @Test
+    void aConsumerReachesAnEndThatConsistsOfEmptyBatches() {
+        assertThat(Stored.values(broker.bootstrap(), "gaps", "read_committed"))
+                .isEqualTo(TopicWithGaps.VALUES);
+    }
+
+    /** KafkaJS would otherwise repeat such a fetch without a pause. */
+    @Test
+    void aFetchThatFindsOnlyEmptyBatchesWaits() {
+        var gaps = new TopicPartition("gaps", 0);
+        try (var consumer = broker.consumer("fetch.max.wait.ms", 25_000)) {
+            consumer.assign(List.of(gaps));
+            long last = consumer.endOffsets(List.of(gaps)).get(gaps) - 1;
+            consumer.seek(gaps, last);
+            consumer.poll(Duration.ofMillis(300));
+            assertThat(consumer.position(gaps)).isEqualTo(last);
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+        }
+    }
+
     @Test
     void kafkaJs() throws Exception {
         Path script = ForeignProgram.withNodeModules("kafkajs").resolve("copy.mjs");
@@ -131,7 +169,15 @@ class ClientProgramsTest {
                 .hasSize(2 * COPIED);
         assertThat(Stored.offsets(admin, name + "-copy")).isEqualTo(COPIED);
         assertThat(Stored.offsets(admin, name + "-read")).isGreaterThan(2 * COPIED);
+        assertThat(gapValues(printed)).isEqualTo(TopicWithGaps.VALUES);
         return printed;
+    }
+
+    private static List<String> gapValues(String printed) {
+        return printed.lines()
+                .filter(it -> it.startsWith("gaps "))
+                .map(it -> it.substring(5))
+                .toList();
     }
 
     private void create(String topic) throws Exception {

@@ -29,9 +29,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.logging.Logger;
 
 /** Compacted topics as Kafka's clients create, change, write and read them. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
@@ -188,5 +191,46 @@ final class CompactedTopicTest {
         var topic = new ConfigResource(ConfigResource.Type.TOPIC, "t");
         var change = new AlterConfigOp(new ConfigEntry(name, value), OpType.SET);
         admin.incrementalAlterConfigs(Map.of(topic, List.of(change))).all().get();
+    }
+
+    @Test
+    void aDeletedValueDisappearsDuringATrickleOfWrites() throws Exception {
+        try (var broker = new KafkaBroker(data, CONFIG);
+                var admin = broker.admin();
+                var producer = broker.producer()) {
+            create(admin, Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "100"));
+            producer.send(new ProducerRecord<>("t", "customer", "secret"));
+            producer.send(new ProducerRecord<>("t", "customer", null));
+            ConfigWalk.await(
+                    () -> {
+                        producer.send(new ProducerRecord<>("t", "other", "tick")).get();
+                        TimeUnit.SECONDS.sleep(1);
+                        return Stored.values(broker.bootstrap(), "t", "read_committed")
+                                .contains("secret");
+                    },
+                    false);
+        }
+    }
+
+    @Test
+    void theLogWarnsOnceOfDefaultsThatDifferFromKafkas() throws Exception {
+        Logger logger = Logger.getLogger("io.mortise.protocol.kafka.handler.DefaultsWarnings");
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        logger.setFilter(record -> warnings.add(record.getMessage()));
+        try (var broker = new KafkaBroker(data);
+                var admin = broker.admin()) {
+            for (String name : List.of("first", "second")) {
+                var topic =
+                        new NewTopic(name, Optional.empty(), Optional.empty())
+                                .configs(Map.of("cleanup.policy", "compact"));
+                admin.createTopics(List.of(topic)).all().get();
+            }
+        } finally {
+            logger.setFilter(null);
+        }
+        assertThat(warnings)
+                .satisfiesExactly(
+                        it -> assertThat(it).contains("'first'", "topics.defaults.partitions"),
+                        it -> assertThat(it).contains("'first'", "min.compaction.lag.ms"));
     }
 }

@@ -49,6 +49,9 @@ public final class CopyingClient {
             read(consumer, name + "-out").forEach(it -> System.out.println("read " + it.value()));
             consumer.commitSync();
         }
+        try (var consumer = consumer(name + "-gaps", arguments[1])) {
+            read(consumer, "gaps").forEach(it -> System.out.println("gaps " + it.value()));
+        }
     }
 
     private static void copy(
@@ -94,13 +97,22 @@ public final class CopyingClient {
     private static KafkaConsumer<String, String> consumer(String group, String protocol) {
         Map<String, Object> config =
                 Map.of(
-                        "bootstrap.servers", System.getenv("URL"),
-                        "group.id", group,
-                        "group.protocol", protocol,
-                        "auto.offset.reset", "earliest",
-                        "enable.auto.commit", "false",
-                        "fetch.max.wait.ms", "100",
-                        "isolation.level", "read_committed");
+                        "bootstrap.servers",
+                        System.getenv("URL"),
+                        "group.id",
+                        group,
+                        "group.protocol",
+                        protocol,
+                        "auto.offset.reset",
+                        "earliest",
+                        "enable.auto.commit",
+                        "false",
+                        "fetch.max.wait.ms",
+                        "100",
+                        "max.partition.fetch.bytes",
+                        "1024",
+                        "isolation.level",
+                        "read_committed");
         return new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
     }
 }

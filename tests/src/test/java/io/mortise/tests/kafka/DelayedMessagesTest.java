@@ -33,6 +33,7 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -46,6 +47,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Delayed messages are stored at once and appear when they are due, in every protocol. */
+@Timeout(180)
 final class DelayedMessagesTest {
     private static final String DELAY = "mortise-delay-ms";
     private static final String DUE = "mortise-deliver-at";
@@ -58,6 +60,7 @@ final class DelayedMessagesTest {
     void start() throws Exception {
         broker =
                 EmbeddedBroker.builder(data)
+                        .config("heldMessages: {maxPerTopic: 200}")
                         .plugins(
                                 "storage-segment",
                                 "protocol-kafka",
@@ -352,5 +355,38 @@ final class DelayedMessagesTest {
             producer.send(record("t", "fine", DELAY, " 1 ")).get();
         }
         assertThat(read("t", 1)).extracting(ConsumerRecord::value).containsExactly("fine");
+    }
+
+    @Test
+    void aRefusedBatchStoresNothing() throws Exception {
+        create("t", Map.of("max.message.bytes", "5000"));
+        try (var producer = producer(Map.of("linger.ms", 60_000, "compression.type", "gzip"))) {
+            // The producer splits a batch that is too large, and sends the parts again.
+            producer.send(
+                    new ProducerRecord<>(
+                            "t", "a key that does not fit beside the large record", "once"));
+            var large = producer.send(record("t", "x".repeat(8000), DELAY, AN_HOUR));
+            producer.flush();
+            assertThatThrownBy(large::get).hasMessageContaining("max.message.bytes");
+
+            var refused = producer.send(new ProducerRecord<>("t", "never"));
+            for (int i = 0; i <= 200; i++) {
+                producer.send(record("t", "", DELAY, AN_HOUR));
+            }
+            producer.flush();
+            assertThatThrownBy(refused::get).hasMessageContaining("heldMessages.maxPerTopic");
+        }
+        assertThat(Stored.values(bootstrap(), "t", "read_uncommitted")).containsExactly("once");
+    }
+
+    @Test
+    void aProducerWithoutAcknowledgementsMayDisconnectAtOnce() throws Exception {
+        create("t", Map.of());
+        try (var producer = producer(Map.of("acks", "0", "batch.size", 0))) {
+            for (int i = 0; i < 20; i++) {
+                producer.send(record("t", "v", DELAY, 1));
+            }
+        }
+        assertThat(read("t", 20)).hasSize(20);
     }
 }

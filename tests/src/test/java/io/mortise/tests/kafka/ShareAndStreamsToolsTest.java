@@ -39,6 +39,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** Kafka's tools for share groups and streams groups, and a Streams application of KIP-1071. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -167,6 +170,55 @@ class ShareAndStreamsToolsTest {
                 .contains("was successful");
         assertThat(clients.admin.listTopics().names().get())
                 .noneMatch(it -> it.startsWith("digits-"));
+    }
+
+    /** Streams asks for the lag while a fetch waits, and stops a task whose lag is -1. */
+    @Test
+    void anEndOffsetIsNeverOlderThanTheFetchBeforeIt() throws Exception {
+        clients.prepare("lag", 1);
+        var partition = new TopicPartition("lag", 0);
+        try (var consumer = broker.consumer("fetch.max.wait.ms", 20_000)) {
+            consumer.assign(List.of(partition));
+            consumer.position(partition);
+            consumer.poll(Duration.ofMillis(200));
+            var produced =
+                    CompletableFuture.runAsync(
+                            () -> clients.produce("lag", 0, 1),
+                            CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS));
+            assertThat(consumer.endOffsets(List.of(partition))).containsEntry(partition, 1L);
+            produced.get();
+        }
+    }
+
+    @Test
+    void aPatternSubscriptionReadsATopicThatIsCreatedLater(@TempDir Path state) throws Exception {
+        clients.prepare("fixed", 1);
+        clients.prepare("sensor-a", 1);
+        var seen = new LinkedBlockingQueue<String>();
+        var strings = Consumed.with(Serdes.String(), Serdes.String());
+        var builder = new StreamsBuilder();
+        builder.stream("fixed", strings).foreach((_, value) -> seen.add(value));
+        builder.stream(Pattern.compile("sensor-.*"), strings)
+                .foreach((_, value) -> seen.add(value));
+        var config = new Properties();
+        config.putAll(
+                clients.config(
+                        "application.id",
+                        "sensors",
+                        "state.dir",
+                        state.toString(),
+                        "metadata.max.age.ms",
+                        200,
+                        "fetch.max.wait.ms",
+                        100));
+        try (var application = new KafkaStreams(builder.build(), config)) {
+            application.start();
+            clients.produce("sensor-a", 0, 1);
+            assertThat(seen.take()).isEqualTo("0");
+            clients.prepare("sensor-b", 1);
+            clients.produce("sensor-b", 1, 2);
+            assertThat(seen.take()).isEqualTo("1");
+        }
     }
 
     /** The sum of a group's offsets in its input. */

@@ -19,6 +19,7 @@ import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
@@ -274,6 +275,27 @@ class TransactionsTest {
         clients.awaitState("deleted", "CompleteCommit");
         assertThat(clients.committed("stays")).containsExactly("in stays");
         assertThat(clients.committed("shrinks")).isEmpty();
+    }
+
+    @Test
+    void aTransactionCannotContinueInARecreatedTopic() throws Exception {
+        clients.create("recreated", 1);
+        try (var producer = clients.transactional("recreated")) {
+            producer.beginTransaction();
+            send(producer, "recreated", 0, "first half");
+            clients.admin.deleteTopics(List.of("recreated")).all().get();
+            clients.create("recreated", 1);
+            assertThatThrownBy(() -> send(producer, "recreated", 0, "second half"))
+                    .hasMessageContaining("earlier batches");
+            assertThatThrownBy(producer::commitTransaction).isInstanceOf(KafkaException.class);
+            producer.abortTransaction();
+
+            producer.beginTransaction();
+            send(producer, "recreated", 0, "whole");
+            producer.commitTransaction();
+        }
+        clients.awaitState("recreated", "CompleteCommit");
+        assertThat(clients.committed("recreated")).containsExactly("whole");
     }
 
     @Test

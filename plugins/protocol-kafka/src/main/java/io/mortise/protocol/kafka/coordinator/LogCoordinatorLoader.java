@@ -3,6 +3,7 @@
 
 package io.mortise.protocol.kafka.coordinator;
 
+import io.mortise.protocol.kafka.mapping.SliceBytes;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.FetchedBatches;

@@ -63,16 +63,20 @@ public final class TransactionDelays {
     }
 
     /**
-     * Holds the delayed records of a batch. To be called inside its transaction's {@link
-     * WriteGate}; completes and fails as {@link HeldMessages#hold} does.
+     * Checks that the delayed records of a batch can be held. They must then be held inside their
+     * transaction's {@link WriteGate}.
      */
-    public CompletionStage<Long> hold(DelayedBatch batch) {
+    public CompletionStage<HeldMessages.Admitted> admit(DelayedBatch batch) {
         List<HeldMessage> all =
                 DelaySchedule.undecided(batch.producerId(), batch.producerEpoch(), batch.delayed());
-        HeldMessage schedule = all.getFirst();
-        CompletionStage<Long> held =
-                broker.heldMessages()
-                        .hold(OWNER, batch.topic(), batch.partition(), all, batch.once());
+        return broker.heldMessages()
+                .admit(OWNER, batch.topic(), batch.partition(), all, batch.once())
+                .thenApply(admitted -> () -> hold(batch, all.getFirst(), admitted));
+    }
+
+    private CompletionStage<Long> hold(
+            DelayedBatch batch, HeldMessage schedule, HeldMessages.Admitted admitted) {
+        CompletionStage<Long> held = admitted.hold();
         note(
                 Writer.of(batch.topic(), batch.partition(), batch.producerId()),
                 held.toCompletableFuture()

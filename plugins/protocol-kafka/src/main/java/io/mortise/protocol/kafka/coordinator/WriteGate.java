@@ -3,6 +3,8 @@
 
 package io.mortise.protocol.kafka.coordinator;
 
+import io.mortise.spi.TopicId;
+
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +19,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * so no record can land behind its marker and open a transaction that nobody would end. Any thread.
  */
 public final class WriteGate {
+    private record Written(TopicId topic, int partition) {}
+
     private final long producerId;
     private final short producerEpoch;
     private final Set<TopicPartition> partitions = ConcurrentHashMap.newKeySet();
+    private final Set<Written> written = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> empty = new CompletableFuture<>();
     private final CompletableFuture<Void> drained;
     private int writers;
@@ -42,6 +47,16 @@ public final class WriteGate {
     /** Whether the partition is part of the transaction. */
     public boolean admits(TopicPartition partition) {
         return partitions.contains(partition);
+    }
+
+    /** Records that a partition has accepted a batch of the transaction. */
+    public void markWritten(TopicId topic, int partition) {
+        written.add(new Written(topic, partition));
+    }
+
+    /** Returns true if {@link #markWritten} was called for the partition. */
+    public boolean hasWritten(TopicId topic, int partition) {
+        return written.contains(new Written(topic, partition));
     }
 
     /** Whether the producer may write to all of these now; if so, it has to {@link #leave}. */

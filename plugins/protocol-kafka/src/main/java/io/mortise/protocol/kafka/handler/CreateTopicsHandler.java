@@ -40,6 +40,7 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
     private static final int BY_DEFAULT = -1;
 
     private final Services services;
+    private final DefaultsWarnings warnings = new DefaultsWarnings();
 
     public CreateTopicsHandler(Services services) {
         this.services = services;
@@ -170,6 +171,7 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
                     services.topics().create(spec),
                     topic -> {
                         warnOfReplicas(topic, asked.replicationFactor());
+                        warnings.topicCreated(topic, partitions == BY_DEFAULT);
                         describe(client, topic, result);
                     },
                     (error, message) -> fail(result, error, message));

@@ -4,7 +4,9 @@
 package io.mortise.protocol.kafka.handler;
 
 import io.mortise.protocol.kafka.codec.RecordSlices;
+import io.mortise.protocol.kafka.mapping.EmptyBatches;
 import io.mortise.protocol.kafka.mapping.RefusalErrors;
+import io.mortise.protocol.kafka.session.EmptyRanges;
 import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.spi.Refusal;
@@ -24,6 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -41,6 +44,11 @@ final class FetchOperation {
 
     /** A read returns one batch however little is asked; this is their usual limit. */
     private static final int BATCH_BYTES = 1 << 20;
+
+    /**
+     * kafka-python 2.0 uses version 4, and crashes on a response that has batches but no records.
+     */
+    private static final int MIN_VERSION_FOR_EMPTY_BATCH = 5;
 
     private final Services services;
     private final Request<FetchRequestData> request;
@@ -62,6 +70,9 @@ final class FetchOperation {
     private boolean reading;
     private boolean timeOver;
     private boolean done;
+
+    /** True if a read returned only empty batches and the log continues after them. */
+    private boolean moreToRead;
 
     private FetchOperation(
             Services services,
@@ -116,6 +127,7 @@ final class FetchOperation {
     private void startReading() {
         reading = true;
         settled = false;
+        moreToRead = false;
         limit =
                 (int)
                         Math.max(
@@ -137,9 +149,12 @@ final class FetchOperation {
             slot.check(sees);
             settled |= slot.settled();
             Partition log = slot.readable();
+            if (log != null) {
+                slot.skip(connection.emptyRanges().find(log, slot.fetchOffset()));
+            }
             if (log != null
                     && (bytes == 0 || bytes < limit)
-                    && slot.fetchOffset() < slot.end(log)
+                    && slot.readOffset() < slot.end(log)
                     && !read(slot, log, Math.min(slot.maxBytes(), limit - bytes))) {
                 return;
             }
@@ -154,7 +169,7 @@ final class FetchOperation {
             settled = true; // records would only wait in memory; the client fetches again
             return true;
         }
-        long offset = slot.fetchOffset();
+        long offset = slot.readOffset();
         FetchedBatches cached = log.readCached(offset, Math.max(1, maxBytes), sees);
         if (cached != null) {
             take(slot, cached);
@@ -215,6 +230,9 @@ final class FetchOperation {
         }
         long end = batches.nextOffset();
         try {
+            if (skipIfEmpty(slot, batches)) {
+                return;
+            }
             RecordSlices records =
                     new RecordSlices(
                             batches,
@@ -231,6 +249,30 @@ final class FetchOperation {
         }
     }
 
+    /**
+     * Skips batches that hold no record. They do not count towards the minimum size of the
+     * response. Closes the batches unless it returns false.
+     */
+    private boolean skipIfEmpty(FetchSlot slot, FetchedBatches batches) throws IOException {
+        ByteBuffer last;
+        try {
+            last = EmptyBatches.lastIfAllEmpty(batches);
+        } catch (IOException e) {
+            batches.close();
+            throw e;
+        }
+        Partition log = slot.readable();
+        if (last == null || log == null) {
+            return false;
+        }
+        var range = new EmptyRanges.Range(slot.fetchOffset(), batches.nextOffset(), last);
+        batches.close();
+        slot.skip(range);
+        connection.emptyRanges().put(log, range);
+        moreToRead |= range.end() < slot.end(log);
+        return true;
+    }
+
     private void decide() {
         if (settled || timeOver || bytes >= request.message().minBytes() || targets.size() == 0) {
             respond();
@@ -238,7 +280,7 @@ final class FetchOperation {
         }
         targets.releaseRecords();
         waitForMore();
-        if (moved()) {
+        if (moreToRead || moved()) {
             connection.loop().execute(this::readAgain);
         }
     }
@@ -287,7 +329,7 @@ final class FetchOperation {
                 if (peer != null) {
                     slot.trace(tracing, peer);
                 }
-                slot.answer(response);
+                slot.answer(response, request.version() >= MIN_VERSION_FOR_EMPTY_BATCH);
             }
         }
         connection.traffic().deliveries().add(offsets);

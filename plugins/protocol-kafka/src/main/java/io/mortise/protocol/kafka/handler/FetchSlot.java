@@ -4,6 +4,7 @@
 package io.mortise.protocol.kafka.handler;
 
 import io.mortise.protocol.kafka.codec.RecordSlices;
+import io.mortise.protocol.kafka.session.EmptyRanges;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
@@ -47,6 +48,7 @@ final class FetchSlot {
     private @Nullable EpochEndOffset diverging;
     private @Nullable RecordSlices records;
     private long recordsEnd;
+    private EmptyRanges.@Nullable Range skipped;
     private Visibility sees = Visibility.COMMITTED;
     private long seenEnd;
     private int seenEpoch;
@@ -77,6 +79,16 @@ final class FetchSlot {
         return fetchOffset;
     }
 
+    /** Returns the fetch offset, or the end of the empty batches that begin there. */
+    long readOffset() {
+        return skipped == null ? fetchOffset : skipped.end();
+    }
+
+    /** Skips empty batches at the fetch offset. Null skips nothing. */
+    void skip(EmptyRanges.@Nullable Range range) {
+        skipped = range;
+    }
+
     int maxBytes() {
         return maxBytes;
     }
@@ -98,6 +110,7 @@ final class FetchSlot {
     /** Looks at topic, epochs and bounds before a read. */
     void check(Visibility visibility) {
         sees = visibility;
+        skipped = null;
         diverging = null;
         partition = null;
         error = topic.error();
@@ -190,7 +203,7 @@ final class FetchSlot {
 
     /** How many offsets the records that were found span, from the one that was asked for. */
     long offsetsFound() {
-        return records == null ? 0 : recordsEnd - fetchOffset;
+        return records == null ? 0 : recordsEnd - readOffset();
     }
 
     void releaseRecords() {
@@ -205,6 +218,7 @@ final class FetchSlot {
     boolean isNews() {
         Partition log = partition;
         return records != null
+                || skipped != null
                 || diverging != null
                 || error != Errors.NONE
                 || log == null
@@ -220,8 +234,13 @@ final class FetchSlot {
         }
     }
 
-    /** Answers; hands the records over. */
-    void answer(FetchResponseData response) {
+    /**
+     * Adds the partition to the response, which takes the records.
+     *
+     * @param acceptsEmptyBatch whether an empty batch may be sent by itself, so that the client
+     *     advances past the skipped offsets
+     */
+    void answer(FetchResponseData response, boolean acceptsEmptyBatch) {
         Partition log = error == Errors.NONE ? partition : null;
         toldError = error;
         toldHighWatermark = log == null ? UNKNOWN : log.highWatermark();
@@ -234,6 +253,9 @@ final class FetchSlot {
                         .setLastStableOffset(log == null ? UNKNOWN : log.lastStableOffset())
                         .setLogStartOffset(toldLogStart)
                         .setRecords(records == null ? MemoryRecords.EMPTY : records);
+        if (records == null && skipped != null && log != null && acceptsEmptyBatch) {
+            data.setRecords(MemoryRecords.readableRecords(skipped.lastBatch().duplicate()));
+        }
         if (diverging != null) {
             data.setDivergingEpoch(diverging);
         }
@@ -246,7 +268,7 @@ final class FetchSlot {
 
     /** Whose records the client is to pass over. */
     private List<AbortedTransaction> aborted(Partition log) {
-        return log.abortedTransactions(fetchOffset, recordsEnd).stream()
+        return log.abortedTransactions(readOffset(), recordsEnd).stream()
                 .map(
                         it ->
                                 new AbortedTransaction()

@@ -46,6 +46,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     private static final Logger LOG = LoggerFactory.getLogger(MetadataHandler.class);
 
     private final Services services;
+    private final DefaultsWarnings warnings = new DefaultsWarnings();
     private final AtomicLong warnedNanos;
 
     /** Why the last creation of a name failed: told once to the next who asks. */
@@ -159,6 +160,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                         (topic, thrown) -> {
                             if (thrown != null) {
                                 failed(key, thrown);
+                            } else {
+                                warnings.topicCreated(topic, true);
                             }
                         });
         return Errors.LEADER_NOT_AVAILABLE;

@@ -13,6 +13,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.AckLevel;
+import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Placement;
 import io.mortise.spi.broker.Topic;
@@ -35,6 +36,7 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One produce request: its batches are sequenced one after the other, answered when all of them
@@ -46,6 +48,7 @@ final class ProduceOperation implements Runnable {
     private static final short ACKS_LEADER = 1;
     private static final short ACKS_ALL = -1;
     private static final long UNKNOWN_OFFSET = -1;
+    private static final long BUSY_RETRY_MILLIS = 10;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
     private static final PartitionProduceResponse NO_ANSWER = new PartitionProduceResponse();
 
@@ -66,7 +69,7 @@ final class ProduceOperation implements Runnable {
     private ByteBuffer batch = NOTHING;
 
     private int batchRecords;
-    private @Nullable DelayedBatch delayed;
+    private HeldMessages.@Nullable Admitted admitted;
 
     private PartitionProduceResponse answer = NO_ANSWER;
     private Tracing.@Nullable Appending spans;
@@ -170,6 +173,7 @@ final class ProduceOperation implements Runnable {
                     fault == null ? Errors.INVALID_RECORD : fault.error(),
                     fault == null ? null : fault.message());
         }
+        DelayedBatch delayed;
         try {
             delayed = DelayedBatch.split(bytes, rules, known, data.index(), now);
         } catch (RefusedException e) {
@@ -186,7 +190,58 @@ final class ProduceOperation implements Runnable {
                                 data.index(),
                                 Unpooled.wrappedBuffer(bytes))
                         : null;
-        return append(known, asked);
+        admitted = null;
+        if (delayed == null) {
+            return append(known, asked);
+        }
+        if (asked == AckLevel.SEQUENCED && !delayed.transactional()) {
+            // With acks=0 the producer never retries, and may disconnect before an admission ends.
+            admitted = () -> delayed.holdIn(services.broker().heldMessages());
+            return append(known, asked);
+        }
+        stall();
+        admit(delayed, asked);
+        return false;
+    }
+
+    /**
+     * Checks the delayed records before the rest is appended, so that a refused batch stores
+     * nothing.
+     */
+    private void admit(DelayedBatch delayed, AckLevel asked) {
+        CompletionStage<HeldMessages.Admitted> admission =
+                transaction != null && delayed.transactional()
+                        ? transaction.admit(delayed)
+                        : delayed.admit(services.broker().heldMessages());
+        admission.whenComplete(
+                (result, failure) -> {
+                    Refusal refusal = failure == null ? null : RefusalErrors.refusal(failure);
+                    connection.loop().execute(() -> onAdmission(delayed, asked, result, refusal));
+                });
+    }
+
+    private void onAdmission(
+            DelayedBatch delayed,
+            AckLevel asked,
+            HeldMessages.@Nullable Admitted result,
+            @Nullable Refusal refusal) {
+        if (connection.closed()) {
+            return;
+        }
+        if (refusal == null) {
+            admitted = result;
+            if (append(delayed.topic(), asked)) {
+                appendRest();
+            }
+        } else if (refusal.reason() == Reason.BUSY) {
+            connection
+                    .loop()
+                    .schedule(
+                            () -> admit(delayed, asked), BUSY_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        } else {
+            refuse(refusal);
+            appendRest();
+        }
     }
 
     private boolean append(Topic to, AckLevel asked) {
@@ -228,8 +283,11 @@ final class ProduceOperation implements Runnable {
                     .setLogAppendTimeMs(placement.logAppendTimeMillis());
             topicResponse.partitionResponses().add(answer);
             connection.traffic().publishes().add(batchRecords);
-            if (delayed != null) {
-                hold(delayed, answer);
+            if (transaction != null) {
+                transaction.appended(to, answer.index());
+            }
+            if (admitted != null) {
+                hold(admitted, answer);
             }
             if (asked != AckLevel.SEQUENCED) {
                 pending++;
@@ -250,6 +308,10 @@ final class ProduceOperation implements Runnable {
                     });
             return false;
         }
+        return refuse(refusal);
+    }
+
+    private boolean refuse(Refusal refusal) {
         if (spans != null) {
             spans.completed(UNKNOWN_OFFSET, refusal);
         }
@@ -258,23 +320,20 @@ final class ProduceOperation implements Runnable {
         return refuse(notOpen ? Errors.NOT_LEADER_OR_FOLLOWER : error, refusal.message());
     }
 
-    private void hold(DelayedBatch records, PartitionProduceResponse answer) {
+    private void hold(HeldMessages.Admitted records, PartitionProduceResponse answer) {
         pending++;
-        CompletionStage<Long> held =
-                transaction != null && records.transactional()
-                        ? transaction.hold(records)
-                        : records.holdIn(services.broker().heldMessages());
-        held.whenCompleteAsync(
-                (_, failure) -> {
-                    if (failure != null) {
-                        failed = true;
-                        answer.setErrorCode(RefusalErrors.of(failure).code())
-                                .setErrorMessage(RefusalErrors.message(failure))
-                                .setBaseOffset(UNKNOWN_OFFSET);
-                    }
-                    finishOne();
-                },
-                connection.loop());
+        records.hold()
+                .whenCompleteAsync(
+                        (_, failure) -> {
+                            if (failure != null) {
+                                failed = true;
+                                answer.setErrorCode(RefusalErrors.of(failure).code())
+                                        .setErrorMessage(RefusalErrors.message(failure))
+                                        .setBaseOffset(UNKNOWN_OFFSET);
+                            }
+                            finishOne();
+                        },
+                        connection.loop());
     }
 
     private void stall() {

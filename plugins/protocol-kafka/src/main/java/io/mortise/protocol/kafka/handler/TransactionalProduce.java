@@ -10,6 +10,8 @@ import io.mortise.protocol.kafka.mapping.DelayedBatch;
 import io.mortise.protocol.kafka.mapping.ProducedBatch;
 import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.protocol.kafka.session.Request;
+import io.mortise.spi.broker.HeldMessages;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.security.Operation;
@@ -40,6 +42,12 @@ final class TransactionalProduce {
             new ProducedBatch.Fault(
                     Errors.INVALID_TXN_STATE,
                     "a batch of a transaction needs a transactional id in its request");
+
+    private static final ProducedBatch.Fault EARLIER_BATCHES_MISSING =
+            new ProducedBatch.Fault(
+                    Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                    "the partition does not have the earlier batches of this transaction; the topic"
+                            + " may have been deleted and created again");
 
     private final Services services;
     private final TransactionCalls calls;
@@ -150,10 +158,10 @@ final class TransactionalProduce {
         if (!transactional(batch)) {
             return null;
         }
-        return of == null ? WITHOUT_ID : of.judge(new TopicPartition(topic.name(), index), batch);
+        return of == null ? WITHOUT_ID : of.judge(topic, index, batch);
     }
 
-    private ProducedBatch.@Nullable Fault judge(TopicPartition partition, ByteBuffer batch) {
+    private ProducedBatch.@Nullable Fault judge(Topic topic, int index, ByteBuffer batch) {
         if (error != Errors.NONE) {
             return new ProducedBatch.Fault(
                     TransactionCalls.ofWrite(
@@ -162,23 +170,43 @@ final class TransactionalProduce {
                             ? "the partition is not part of an open transaction of this producer"
                             : error.message());
         }
-        if (gate == null || producer == null || !gate.admits(partition)) {
+        if (gate == null
+                || producer == null
+                || !gate.admits(new TopicPartition(topic.name(), index))) {
             return new ProducedBatch.Fault(
                     Errors.UNKNOWN_TOPIC_OR_PARTITION, "the partition is newer than this request");
         }
         boolean same =
                 BatchHeader.producerId(batch, batch.position()) == producer.id()
                         && BatchHeader.producerEpoch(batch, batch.position()) == producer.epoch();
-        return same
-                ? null
-                : new ProducedBatch.Fault(
-                        Errors.INVALID_PRODUCER_ID_MAPPING,
-                        "the batches of one request are of one producer id and epoch");
+        if (!same) {
+            return new ProducedBatch.Fault(
+                    Errors.INVALID_PRODUCER_ID_MAPPING,
+                    "the batches of one request are of one producer id and epoch");
+        }
+        // In version 2, each transaction starts at sequence 0 (KIP-890).
+        boolean gap =
+                request.version() >= ENLISTS
+                        && batch.getInt(batch.position() + BatchHeader.BASE_SEQUENCE) > 0
+                        && !gate.hasWritten(topic.id(), index)
+                        && isUnknown(producer.id(), topic.partition(index));
+        return gap ? EARLIER_BATCHES_MISSING : null;
     }
 
-    /** Holds the delayed records of a batch that has its place, until the transaction ends. */
-    CompletionStage<Long> hold(DelayedBatch batch) {
-        return calls.coordinators().delays().hold(batch);
+    private static boolean isUnknown(long producerId, @Nullable Partition log) {
+        return log != null && log.producers().stream().noneMatch(it -> it.id() == producerId);
+    }
+
+    /** Checks that the delayed records of a batch can be held until the transaction ends. */
+    CompletionStage<HeldMessages.Admitted> admit(DelayedBatch batch) {
+        return calls.coordinators().delays().admit(batch);
+    }
+
+    /** Records that a partition has accepted a batch of this request. */
+    void appended(Topic topic, int index) {
+        if (gate != null) {
+            gate.markWritten(topic.id(), index);
+        }
     }
 
     /** Nothing more will be appended: markers may follow. */

@@ -174,10 +174,12 @@ public final class DelayedBatch {
         return transactional;
     }
 
-    /**
-     * Holds the delayed records of a batch that is not transactional, once the rest has its place,
-     * also as a duplicate. Completes when they are durable.
-     */
+    /** Checks that the delayed records of a non-transactional batch can be held. */
+    public CompletionStage<HeldMessages.Admitted> admit(HeldMessages held) {
+        return held.admit(OWNER, topic, partition, delayed, once);
+    }
+
+    /** Holds the delayed records of a non-transactional batch without a prior admission. */
     public CompletionStage<Long> holdIn(HeldMessages held) {
         return held.hold(OWNER, topic, partition, delayed, once);
     }

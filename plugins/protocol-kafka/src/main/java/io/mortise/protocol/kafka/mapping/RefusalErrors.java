@@ -3,6 +3,7 @@
 
 package io.mortise.protocol.kafka.mapping;
 
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 
@@ -58,18 +59,19 @@ public final class RefusalErrors {
 
     /** Of what a stage failed with. */
     public static Errors of(Throwable failure) {
-        Throwable cause = cause(failure);
-        return cause instanceof RefusedException refused
-                ? of(refused.refusal())
-                : Errors.UNKNOWN_SERVER_ERROR;
+        return of(refusal(failure));
     }
 
     /** What to tell the client about it. */
     public static String message(Throwable failure) {
-        Throwable cause = cause(failure);
-        return cause instanceof RefusedException refused
-                ? refused.refusal().message()
-                : "internal error";
+        return refusal(failure).message();
+    }
+
+    /** Returns the refusal that a stage failed with. Any other failure is an internal error. */
+    public static Refusal refusal(Throwable failure) {
+        return cause(failure) instanceof RefusedException refused
+                ? refused.refusal()
+                : new Refusal(Reason.INTERNAL_ERROR, "internal error");
     }
 
     private static Throwable cause(Throwable failure) {

@@ -54,6 +54,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     private static final int MAX_WAITING_REQUESTS = 128;
     private static final int MAX_WAITING_BYTES = 16 << 20;
 
+    /**
+     * Queries that start only when all earlier requests are answered. A result that is computed
+     * earlier could be older than the response before it: an end offset below the records just
+     * fetched makes a Kafka Streams task wait for ever.
+     */
+    private static final Set<Api> DEFERRED_APIS =
+            Set.of(Api.LIST_OFFSETS, Api.OFFSET_FOR_LEADER_EPOCH, Api.OFFSET_FETCH, Api.METADATA);
+
     private final Connection connection;
     private final ApiTable apis;
     private final Identity identity;
@@ -62,6 +70,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     private final MemoryBudget memory;
     private final FrameReservation frameMemory;
     private final ClientNotes notes = new ClientNotes();
+    private final EmptyRanges emptyRanges = new EmptyRanges();
     private final Deque<ByteBuf> backlog = new ArrayDeque<>();
     private final Deque<Request<?>> waiting = new ArrayDeque<>();
     private final Runnable flush = this::flush;
@@ -104,6 +113,11 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     /** What the client has told of itself. */
     public ClientNotes notes() {
         return notes;
+    }
+
+    /** Returns the ranges without records that the client's fetches have found. */
+    public EmptyRanges emptyRanges() {
+        return emptyRanges;
     }
 
     @Override
@@ -295,15 +309,36 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
             if (entry.api() != Api.PRODUCE) {
                 request.releaseFrame(); // only record bytes are views of it
             }
-            throttle.handle(entry, request);
+            if (waiting.size() > 1 && DEFERRED_APIS.contains(entry.api())) {
+                defer(entry, request);
+            } else {
+                throttle.handle(entry, request);
+            }
         } catch (MalformedRequestException e) {
             fail(e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("kafka request failed: {}", request == null ? "?" : request.header(), e);
-            fail("internal error");
+            failInternally(request, e);
         } finally {
             frame.release();
         }
+    }
+
+    private void defer(ApiTable.Entry entry, Request<ApiMessage> request) {
+        request.defer(
+                () -> {
+                    try {
+                        if (!closed) {
+                            throttle.handle(entry, request);
+                        }
+                    } catch (RuntimeException e) {
+                        failInternally(request, e);
+                    }
+                });
+    }
+
+    private void failInternally(@Nullable Request<?> request, RuntimeException cause) {
+        LOG.error("kafka request failed: {}", request == null ? "?" : request.header(), cause);
+        fail("internal error");
     }
 
     private ApiTable.@Nullable Entry entry(ByteBuf frame) {
@@ -382,6 +417,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
                 response.write(connection.channel(), memory);
                 wrote = true;
             }
+        }
+        if (!waiting.isEmpty()) {
+            waiting.element().startIfDeferred();
         }
         if (wrote) {
             scheduleFlush();

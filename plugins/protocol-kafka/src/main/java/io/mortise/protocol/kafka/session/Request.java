@@ -31,6 +31,7 @@ public final class Request<Q extends ApiMessage> {
     private final int frameBytes;
     private @Nullable ByteBuf frame;
     private @Nullable Runnable cancellation;
+    private @Nullable Runnable deferredStart;
     private @Nullable ResponseFrame response;
     private @Nullable Function<ApiMessage, CompletionStage<Void>> beforeAnswer;
     private @Nullable Throttle throttle;
@@ -159,6 +160,18 @@ public final class Request<Q extends ApiMessage> {
             connection.onAnswered();
         } else if (frameToSend != null) {
             frameToSend.release();
+        }
+    }
+
+    /** Keeps the task that starts this request until {@link #startIfDeferred} is called. */
+    void defer(Runnable start) {
+        deferredStart = start;
+    }
+
+    void startIfDeferred() {
+        if (deferredStart != null) {
+            connection.execute(deferredStart);
+            deferredStart = null;
         }
     }
 

@@ -1,7 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-package io.mortise.protocol.kafka.coordinator;
+package io.mortise.protocol.kafka.mapping;
 
 import io.mortise.spi.broker.FetchedBatches;
 
@@ -10,10 +10,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** Bytes of a part wherever it lies. */
-final class SliceBytes {
+public final class SliceBytes {
     private SliceBytes() {}
 
-    static ByteBuffer of(FetchedBatches.Part part) throws IOException {
+    /** Returns a view of a part in memory, or a copy of a part in a file. */
+    public static ByteBuffer of(FetchedBatches.Part part) throws IOException {
         return switch (part) {
             case FetchedBatches.Memory memory -> memory.bytes().nioBuffer();
             case FetchedBatches.Region region -> read(region);

@@ -1,0 +1,43 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.handler;
+
+import io.mortise.spi.broker.Topic;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Warns of new topics whose defaults make consumers see something else than with Apache Kafka's
+ * defaults. Each instance logs each warning for the first such topic only. Thread-safe.
+ */
+final class DefaultsWarnings {
+    private static final Logger LOG = LoggerFactory.getLogger(DefaultsWarnings.class);
+
+    private final AtomicBoolean warnedOfPartitions = new AtomicBoolean();
+    private final AtomicBoolean warnedOfCompaction = new AtomicBoolean();
+
+    void topicCreated(Topic topic, boolean defaultPartitionCount) {
+        if (defaultPartitionCount
+                && topic.partitionCount() > 1
+                && !warnedOfPartitions.getAndSet(true)) {
+            LOG.warn(
+                    "Topic '{}' was created with the default of {} partitions; Apache Kafka's"
+                        + " default is 1. If an application needs all records of such a topic in"
+                        + " order, set topics.defaults.partitions to 1",
+                    topic.name(),
+                    topic.partitionCount());
+        }
+        if (topic.configs().getOrDefault("cleanup.policy", "").contains("compact")
+                && topic.config("min.compaction.lag.ms").equals("0")
+                && !warnedOfCompaction.getAndSet(true)) {
+            LOG.warn(
+                    "Topic '{}' is compacted up to its end; Apache Kafka leaves the active segment"
+                            + " alone. If a lagging consumer of such a topic needs every value of a"
+                            + " key, set min.compaction.lag.ms",
+                    topic.name());
+        }
+    }
+}

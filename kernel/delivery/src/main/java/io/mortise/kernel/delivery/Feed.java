@@ -355,6 +355,9 @@ public final class Feed implements LogCursor.Reader {
 
     /** Offers the visible records. */
     private final class Visible extends Pass {
+/** True while the current batch is shown only to readers of uncommitted records. */
+private boolean uncommitted;
+
         @Override
         long offset() {
             return committed();
@@ -409,7 +412,9 @@ public final class Feed implements LogCursor.Reader {
 
         @Override
         public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
-            return order.meets(batch, index, Long.MAX_VALUE);
+            Verdict verdict = order.meets(batch, index, Long.MAX_VALUE);
+            uncommitted = order.postponed(verdict, batch, index) && owner.anyReadsUncommitted();
+            return uncommitted ? Verdict.SHOW : verdict;
         }
 
         @Override
@@ -421,7 +426,8 @@ public final class Feed implements LogCursor.Reader {
             }
             boolean handedOut = record.publishedQos() == 0 && record.visibleAt() < sequenced;
             for (Target target : targets) {
-                if (target.allowed() && !(handedOut && !target.subscriber().keepsPosition())) {
+                if (uncommitted && !owner.readsUncommitted(target.subscriber())) { continue; }
+if (target.allowed() && !(handedOut && !target.subscriber().keepsPosition())) {
                     offer(record, target, false);
                 }
             }

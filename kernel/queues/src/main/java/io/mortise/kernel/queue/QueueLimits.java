@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.record.OrderStamp;
+
 import io.mortise.spi.queue.QueueCounts;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueOptions.Overflow;
@@ -51,7 +51,7 @@ final class QueueLimits {
 
     /** Returns a number that orders a new message among all others: its stamp, if it has one. */
     long arrival(long stamp) {
-        long arrival = stamp == OrderStamp.NONE ? arrivals + 1 : stamp;
+        long arrival = stamp > 0 ? stamp : arrivals + 1;
         arrived(arrival);
         return arrival;
     }

@@ -283,4 +283,9 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
     public void goOn() {
         source.dispatcher().goOn();
     }
+
+    @Override
+    public boolean wantsAborted() {
+        return source.queue().readsUncommitted();
+    }
 }

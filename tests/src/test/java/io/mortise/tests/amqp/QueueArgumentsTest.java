@@ -152,7 +152,9 @@ class QueueArgumentsTest {
         assertThat(take(queue)).containsExactly("a");
         await(() -> confirmed("c"));
         assertThat(take(queue)).containsExactly("c");
-        assertThat(take(other)).as("other queues get what one refuses").containsExactly("a", "b", "c");
+        assertThat(take(other))
+                .as("other queues get what one refuses")
+                .containsExactly("a", "b", "c");
     }
 
     private boolean confirmed(String body) throws Exception {

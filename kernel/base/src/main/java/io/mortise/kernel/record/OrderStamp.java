@@ -41,7 +41,9 @@ public final class OrderStamp {
 
     /** Returns the stamp of rank 0 in the batch at {@code index}, or {@link #NONE}. */
     public static long ofBatch(ByteBuf batch, int index) {
-        if (!BatchFormat.brokerBuilt(batch, index) || BatchFormat.producerId(batch, index) >= 0) {
+        if (!BatchFormat.brokerBuilt(batch, index)
+                || BatchFormat.compression(batch, index) != 0
+                || BatchFormat.producerId(batch, index) >= 0) {
             return NONE;
         }
         long stored = batch.getLong(index + BatchFormat.PRODUCER_EPOCH) >> UNSTORED_BITS;

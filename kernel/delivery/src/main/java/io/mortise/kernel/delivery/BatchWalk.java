@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.Decompressor;
+import io.mortise.kernel.record.OrderStamp;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.broker.FetchedBatches;
@@ -59,6 +60,14 @@ final class BatchWalk {
          * @return false to end the walk before this record
          */
         boolean visit(RecordView record);
+
+        /**
+         * Returns false to {@linkplain BatchWalk#takeSuspension suspend} the walk before a stamped
+         * record.
+         */
+        default boolean isNext(long stamp) {
+            return true;
+        }
     }
 
     /** Knows which records are worth a look. */
@@ -83,7 +92,11 @@ final class BatchWalk {
         private int recordsLeft;
     }
 
-    private final RecordCursor cursor = new RecordCursor();
+    /** A walk that stands before a record of a stamped batch. It borrows that batch. */
+    record Suspension(RecordCursor cursor, long batchEnd) {}
+
+    private @Nullable Suspension suspension;
+    private RecordCursor cursor = new RecordCursor();
     private final RecordView view = new RecordView();
     private final Decompressor decompressor =
             new Decompressor(PooledByteBufAllocator.DEFAULT, MAX_DECOMPRESSED_BYTES);
@@ -210,11 +223,16 @@ final class BatchWalk {
         try {
             while (wanted < end && cursor.next()) {
                 if (cursor.offset() >= wanted) {
+                    long stamp = cursor.orderStamp();
+                    if (stamp != OrderStamp.NONE && !visitor.isNext(stamp)) {
+                        long offset = stopBeforeRecord();
+                        suspension = new Suspension(cursor, end);
+                        cursor = new RecordCursor();
+                        return offset;
+                    }
                     view.load(cursor, source.topicName, source.catchAll, believed, nowMillis);
                     if (!visitor.visit(view)) {
-                        refusedIndex = cursor.recordIndex();
-                        refusedLeft = cursor.remaining() + 1;
-                        return view.offset();
+                        return stopBeforeRecord();
                     }
                     wanted = first(cursor.offset() + 1, choice);
                 }
@@ -223,6 +241,44 @@ final class BatchWalk {
         } finally {
             view.clear();
             cursor.clear();
+        }
+    }
+
+    private long stopBeforeRecord() {
+        refusedIndex = cursor.recordIndex();
+        refusedLeft = cursor.remaining() + 1;
+        return cursor.offset();
+    }
+
+    /**
+     * Returns the state of the last walk if {@link Visitor#isNext} suspended it, otherwise null.
+     */
+    @Nullable Suspension takeSuspension() {
+        Suspension taken = suspension;
+        suspension = null;
+        return taken;
+    }
+
+    /**
+     * Continues a suspended walk without decoding anything twice. It can be resumed again.
+     *
+     * @return the offset at which the visitor stopped it, or the end of the batch
+     */
+    long resume(Suspension suspended, Source source, long nowMillis, Visitor visitor) {
+        RecordCursor records = suspended.cursor;
+        try {
+            while (visitor.isNext(records.orderStamp())) {
+                view.load(records, source.topicName, source.catchAll, true, nowMillis);
+                if (!visitor.visit(view)) {
+                    break;
+                }
+                if (!records.next()) {
+                    return suspended.batchEnd;
+                }
+            }
+            return records.offset();
+        } finally {
+            view.clear();
         }
     }
 }

@@ -25,8 +25,6 @@ import java.util.function.Consumer;
  * that loop.
  */
 public final class Feed implements LogCursor.Reader {
-    /** What a record counts towards the budget of a run, beside its payload. */
-    private static final int RECORD_OVERHEAD_BYTES = 32;
 
     private final DeliveryLoop owner;
     private final Topic topic;
@@ -38,8 +36,8 @@ public final class Feed implements LogCursor.Reader {
     private final Registration advances;
     private final PartitionOrder stamps;
     private final FeedRunner.Entry entry;
-    private final Visible visible = new Visible();
-    private final Ahead ahead = new Ahead();
+    private final Visible visible;
+    private final Ahead ahead;
     private final CommitOrder order;
 
     private long sequenced;
@@ -67,7 +65,6 @@ public final class Feed implements LogCursor.Reader {
     /** Batches from a disk, between their arrival and the run that offers them. */
     private @Nullable FetchedBatches loaded;
 
-    private int budgetBytes;
     private boolean closed;
 
     private volatile @Nullable Consumer<PartitionKey> onNextAdvance;
@@ -83,6 +80,8 @@ public final class Feed implements LogCursor.Reader {
         this.order = new CommitOrder(LogPosition.at(from));
         this.sequenced = from;
         this.stamps = owner.services().order().of(topic, partition.index());
+        this.visible = new Visible();
+        this.ahead = new Ahead();
         this.entry = owner.runner().new Entry(this);
         this.advances = partition.onAdvance(owner.sees(), Runnable::run, _ -> advanced());
         stamps.addFeed(this);
@@ -213,25 +212,24 @@ public final class Feed implements LogCursor.Reader {
     }
 
     void beginRun(int budget) {
-        budgetBytes = budget;
+
         reportAdvance();
         if (!closed) {
-            owner.runner().visible().add(visible);
+            visible.beginRun(budget);
         }
     }
 
-    void beginAhead() {
+    void beginAhead(int budget) {
         if (!closed) {
-            owner.runner().ahead().add(ahead);
+            ahead.beginRun(budget);
         }
     }
 
     /** Returns true if the feed must take part in the next run. */
     boolean endRun() {
         wakeReaders();
-        if (budgetBytes <= 0 && !cursor.reading()) {
-            goOn();
-        }
+        visible.endRun();
+        ahead.endRun();
         return visible.isBlocked() || ahead.isBlocked() || visible.hasRecords();
     }
 
@@ -293,7 +291,7 @@ public final class Feed implements LogCursor.Reader {
         doneTo = to;
     }
 
-    private void offer(RecordView record, Target target, boolean early) {
+    private void offerTo(RecordView record, Target target, boolean early) {
         Target effective = target.forMessage(record);
         if (effective == null) {
             return;
@@ -304,63 +302,25 @@ public final class Feed implements LogCursor.Reader {
         }
     }
 
-    /** A walk through the log that the merge can stop before any record. */
-    private abstract class Pass extends FeedMerge.Input implements BatchWalk.Visitor {
-        private final BatchWalk.Bookmark bookmark = new BatchWalk.Bookmark();
-        private int usedBytes;
-        long end;
-        boolean stopped;
-
-        /** Returns the offset below which this pass has offered everything. */
-        abstract long offset();
-
-        @Override
-        final Feed feed() {
-            return Feed.this;
-        }
-
-        @Override
-        final boolean hasRecords() {
-            return !closed && offset() < end;
-        }
-
-        @Override
-        final boolean mayHaveStamps() {
-            return offset() < stamps.stampedEnd() && !cursor.isUnavailable();
-        }
-
-        final long walk(FetchedBatches batches, long from) {
-            return owner.walk()
-                    .walk(batches, source, from, owner.nowMillis(), bookmark, null, this);
-        }
-
-        /** Charges batches to the run's budget, as far as they were walked. */
-        final void charge(FetchedBatches batches) {
-            budgetBytes -= stopped ? usedBytes : batches.sizeInBytes();
-            usedBytes = 0;
-        }
-
-        /** Returns the record's targets, or null if the walk must stop before it. */
-        final Target @Nullable [] admit(FeedMerge merge, RecordView record) {
-            long stamp = record.orderStamp();
-            Target[] targets = merge.isNext(this, stamp) ? owner.match(record).targets() : null;
-            if (targets == null || merge.mustWait(this, stamp, targets)) {
-                stopped = true;
-                return null;
-            }
-            usedBytes += record.payloadBytes() + RECORD_OVERHEAD_BYTES;
-            return targets;
-        }
-    }
-
     /** Offers the visible records. */
-    private final class Visible extends Pass {
-/** True while the current batch is shown only to readers of uncommitted records. */
-private boolean uncommitted;
+    private final class Visible extends FeedPass {
+        /** True while the current batch is shown only to readers of uncommitted records. */
+        private boolean uncommitted;
+
+        private long end;
+
+        Visible() {
+            super(Feed.this, owner.runner().visible());
+        }
 
         @Override
-        long offset() {
-            return committed();
+        boolean hasRecords() {
+            return !closed && committed() < end;
+        }
+
+        @Override
+        boolean mayHaveStamps() {
+            return committed() < stamps.stampedEnd() && !cursor.isUnavailable();
         }
 
         @Override
@@ -382,30 +342,28 @@ private boolean uncommitted;
         }
 
         @Override
-        void offerRecords() {
-            stopped = false;
-            while (hasRecords() && !stopped && budgetBytes > 0 && !cursor.reading()) {
-                try (FetchedBatches batches = read()) {
-                    if (batches == null || batches.sizeInBytes() == 0) {
-                        return;
-                    }
-                    long reached;
-                    do {
-                        reached = walk(batches, order.next());
-                    } while (order.walked(batches, reached));
-                    charge(batches);
-                    if (stopped) {
-                        cursor.keepRest(batches, reached, owner.services().readAhead());
-                    }
-                }
+        void offer(FetchedBatches batches) {
+            long reached;
+            do {
+                reached = walk(batches, order.next());
+            } while (order.walked(batches, reached));
+            if (isStopped()) {
+                cursor.keepRest(batches, reached, owner.services().readAhead());
+            } else {
                 skipDone(end);
             }
         }
 
-        private @Nullable FetchedBatches read() {
+        @Override
+        void moveTo(long offset) {
+            order.doneBelow(offset);
+        }
+
+        @Override
+        @Nullable FetchedBatches read() {
             FetchedBatches batches = loaded;
             loaded = null;
-            return batches != null
+            return batches != null || cursor.reading()
                     ? batches
                     : cursor.read(order.next(), order.beginRead(LogReader.STEP_BYTES));
         }
@@ -420,15 +378,17 @@ private boolean uncommitted;
         @Override
         public boolean visit(RecordView record) {
             order.label(record);
-            Target[] targets = admit(owner.runner().visible(), record);
+            Target[] targets = targets(record);
             if (targets == null) {
                 return false;
             }
             boolean handedOut = record.publishedQos() == 0 && record.visibleAt() < sequenced;
             for (Target target : targets) {
-                if (uncommitted && !owner.readsUncommitted(target.subscriber())) { continue; }
-if (target.allowed() && !(handedOut && !target.subscriber().keepsPosition())) {
-                    offer(record, target, false);
+                if (uncommitted && !owner.readsUncommitted(target.subscriber())) {
+                    continue;
+                }
+                if (target.allowed() && !(handedOut && !target.subscriber().keepsPosition())) {
+                    offerTo(record, target, false);
                 }
             }
             return true;
@@ -439,15 +399,26 @@ if (target.allowed() && !(handedOut && !target.subscriber().keepsPosition())) {
      * Offers QoS 0 messages before they are durable, up to the first transaction or the first
      * message of a higher QoS that they must not overtake.
      */
-    private final class Ahead extends Pass {
+    private final class Ahead extends FeedPass {
         /** The offset of a record that only the visible pass may offer, or -1. */
         long durableOnly = -1;
 
         private boolean onlyQos0;
 
+        private long end;
+
+        Ahead() {
+            super(Feed.this, owner.runner().ahead());
+        }
+
         @Override
-        long offset() {
-            return sequenced();
+        boolean hasRecords() {
+            return !closed && sequenced() < end;
+        }
+
+        @Override
+        boolean mayHaveStamps() {
+            return sequenced() < stamps.stampedEnd() && !cursor.isUnavailable();
         }
 
         @Override
@@ -459,34 +430,32 @@ if (target.allowed() && !(handedOut && !target.subscriber().keepsPosition())) {
         }
 
         @Override
-        void offerRecords() {
-            stopped = cursor.reading() || order.back() || sequenced == durableOnly;
-            while (hasRecords() && !stopped && budgetBytes > 0) {
-                long from = sequenced;
-                try (FetchedBatches batches =
-                        owner.reader()
-                                .poll(
-                                        partition,
-                                        from,
-                                        LogReader.STEP_BYTES,
-                                        Visibility.SEQUENCED)) {
-                    if (batches == null || batches.sizeInBytes() == 0) {
-                        return; // The visible pass offers them.
-                    }
-                    onlyQos0 = true;
-                    sequenced = walk(batches, from);
-                    stopped = sequenced < batches.nextOffset();
-                    charge(batches);
-                }
-                if (onlyQos0 && sequenced > from) {
-                    done(from, sequenced);
-                }
+        @Nullable FetchedBatches read() {
+            boolean waitsForVisible = cursor.reading() || order.back() || sequenced == durableOnly;
+            return waitsForVisible
+                    ? null
+                    : owner.reader()
+                            .poll(partition, sequenced, LogReader.STEP_BYTES, Visibility.SEQUENCED);
+        }
+
+        @Override
+        void offer(FetchedBatches batches) {
+            onlyQos0 = true;
+            moveTo(walk(batches, sequenced));
+        }
+
+        @Override
+        void moveTo(long offset) {
+            if (onlyQos0 && offset > sequenced) {
+                done(sequenced, offset);
             }
+            sequenced = offset;
         }
 
         @Override
         public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
             if (MessageBatches.special(batch, index)) {
+                stop();
                 return Verdict.STOP;
             }
             boolean mayHoldQos0 = BatchFormat.brokerBuilt(batch, index);
@@ -496,7 +465,7 @@ if (target.allowed() && !(handedOut && !target.subscriber().keepsPosition())) {
 
         @Override
         public boolean visit(RecordView record) {
-            Target[] targets = admit(owner.runner().ahead(), record);
+            Target[] targets = targets(record);
             if (targets == null) {
                 return false;
             }
@@ -505,9 +474,10 @@ if (target.allowed() && !(handedOut && !target.subscriber().keepsPosition())) {
                 if (target.allowed() && !target.subscriber().keepsPosition()) {
                     if (!qos0) {
                         durableOnly = record.offset();
+                        stop();
                         return false;
                     }
-                    offer(record, target, true);
+                    offerTo(record, target, true);
                 }
             }
             onlyQos0 &= qos0;

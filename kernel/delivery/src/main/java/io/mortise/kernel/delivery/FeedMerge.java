@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.delivery;
 
-import io.mortise.kernel.record.OrderStamp;
-
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -136,7 +134,7 @@ final class FeedMerge {
 
     /** Returns false if the input must stop before a record because another input comes first. */
     boolean isNext(Input input, long stamp) {
-        if (stamp == OrderStamp.NONE || isForeign(stamp)) {
+        if (isForeign(stamp)) {
             return true;
         }
         input.bound = stamp;

@@ -129,7 +129,7 @@ final class FeedRunner {
         visible.run();
         if (owner.sees() == Visibility.SEQUENCED) {
             ahead.begin(issued);
-            active.forEach(entry -> entry.feed.beginAhead());
+            active.forEach(entry -> entry.feed.beginAhead(budgetBytes));
             ahead.run();
         }
         owner.endRun();

@@ -3,7 +3,6 @@
 
 package io.mortise.kernel.queue;
 
-
 import io.mortise.spi.queue.QueueCounts;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueOptions.Overflow;

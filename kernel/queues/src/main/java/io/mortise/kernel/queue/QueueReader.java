@@ -429,7 +429,9 @@ final class QueueReader implements CatchUpReader.Taker {
     /** A log that has lost its end may commit once more what a consumer has already. */
     private boolean isNew(Backlog backlog, RecordView record) {
         long offset = record.offset();
-        boolean again = record.visibleAt() != offset && (offset >= uncommittedFrom || backlog.active().inFlight().has(offset));
+        boolean again =
+                record.visibleAt() != offset
+                        && (offset >= uncommittedFrom || backlog.active().inFlight().has(offset));
         return !again
                 && !record.isRefusedBy(spec.name())
                 && !backlog.progress().beforeStart(offset)

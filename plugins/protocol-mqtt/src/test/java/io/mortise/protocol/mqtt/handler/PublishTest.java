@@ -205,14 +205,14 @@ class PublishTest {
     }
 
     @Test
-    void reversedAnswersGoToTheirPublishes() {
+    void answersKeepTheOrderOfTheirPublishes() {
         try (TestClient client = TestClient.connected(V5)) {
             client.session().held = true;
             client.send(
                     TestClient.publish("a", 1, 1, Properties.EMPTY),
                     TestClient.publish("a", 1, 2, Properties.EMPTY));
             client.session().proceed(1, 0);
-            assertThat(client.receiveBytes()).containsExactly(0x40, 2, 0, 2, 0x40, 2, 0, 1);
+            assertThat(client.receiveBytes()).containsExactly(0x40, 2, 0, 1, 0x40, 2, 0, 2);
         }
     }
 

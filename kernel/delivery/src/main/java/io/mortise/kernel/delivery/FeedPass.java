@@ -1,0 +1,125 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.delivery;
+
+import io.mortise.kernel.delivery.BatchWalk.Suspension;
+import io.mortise.spi.broker.FetchedBatches;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One walk of a {@link Feed} through its log, which a {@link FeedMerge} can interrupt before any
+ * stamped record. It holds batches only until the end of the run. Used on the feed's loop.
+ */
+abstract class FeedPass extends FeedMerge.Input implements BatchWalk.Visitor {
+    /** What a record counts towards the budget of a run, beside its payload. */
+    private static final int RECORD_OVERHEAD_BYTES = 32;
+
+    private final Feed feed;
+    private final FeedMerge merge;
+    private @Nullable Suspension suspension;
+    private @Nullable FetchedBatches held;
+    private int budgetBytes;
+    private boolean stopped;
+
+    FeedPass(Feed feed, FeedMerge merge) {
+        this.feed = feed;
+        this.merge = merge;
+    }
+
+    /** Returns the next batches, or null if none can be read now. */
+    abstract @Nullable FetchedBatches read();
+
+    /** Walks borrowed batches and moves the position. */
+    abstract void offer(FetchedBatches batches);
+
+    /** Moves the position within one batch. */
+    abstract void moveTo(long offset);
+
+    @Override
+    final Feed feed() {
+        return feed;
+    }
+
+    final void beginRun(int budget) {
+        release(); // A run that failed has not ended.
+        budgetBytes = budget;
+        merge.add(this);
+    }
+
+    final void endRun() {
+        release();
+        if (budgetBytes <= 0 && hasRecords()) {
+            feed.goOn();
+        }
+    }
+
+    @Override
+    final void offerRecords() {
+        stopped = false;
+        if (suspension != null) {
+            resume(suspension);
+        }
+        while (!stopped && hasRecords() && budgetBytes > 0) {
+            FetchedBatches batches = read();
+            held = batches;
+            if (batches == null || batches.sizeInBytes() == 0) {
+                return;
+            }
+            int budgetAfterAll = budgetBytes - batches.sizeInBytes();
+            offer(batches);
+            suspension = feed.owner().walk().takeSuspension();
+            if (!stopped) {
+                budgetBytes = budgetAfterAll;
+                release();
+            }
+        }
+    }
+
+    private void resume(Suspension suspended) {
+        moveTo(
+                feed.owner()
+                        .walk()
+                        .resume(suspended, feed.source(), feed.owner().nowMillis(), this));
+        if (!stopped) {
+            release();
+        }
+    }
+
+    private void release() {
+        suspension = null;
+        if (held != null) {
+            held.close();
+            held = null;
+        }
+    }
+
+    final long walk(FetchedBatches batches, long from) {
+        return feed.owner()
+                .walk()
+                .walk(batches, feed.source(), from, feed.owner().nowMillis(), this);
+    }
+
+    /** Ends this pass's part in the run. */
+    final void stop() {
+        stopped = true;
+    }
+
+    final boolean isStopped() {
+        return stopped;
+    }
+
+    @Override
+    public final boolean isNext(long stamp) {
+        stopped = !merge.isNext(this, stamp);
+        return !stopped;
+    }
+
+    /** Returns a record's targets, or null if one of them must first get an earlier record. */
+    final Target @Nullable [] targets(RecordView record) {
+        Target[] targets = feed.owner().match(record).targets();
+        stopped = merge.mustWait(this, record.orderStamp(), targets);
+        budgetBytes -= stopped ? 0 : record.payloadBytes() + RECORD_OVERHEAD_BYTES;
+        return stopped ? null : targets;
+    }
+}

@@ -40,6 +40,20 @@ public interface QueueConsumer {
     void renew(long tag, long millis);
 
     /**
+     * Turns a delivery of a {@link TopicQueue} into a lease, which no longer depends on this
+     * consumer or counts towards its prefetch. The message stays in flight until {@link
+     * TopicQueue#endLease} is called or the time is up, when it is released. The lease outlives
+     * kill -9 once {@link #settled} completes. For other queues and for dead messages, this is the
+     * same as {@link #renew}.
+     *
+     * @param token not negative; see {@link QueueLease#token}
+     * @param millis the duration, at least 1
+     */
+    default void lease(long tag, long token, long millis) {
+        renew(tag, millis);
+    }
+
+    /**
      * Completes on the loop once all that was settled before this call outlives kill -9; of an
      * ephemeral queue, once it has taken effect.
      */

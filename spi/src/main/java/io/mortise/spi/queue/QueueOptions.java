@@ -27,10 +27,13 @@ import java.util.function.Consumer;
  *     to one consumer at a time, in their order: while it has one that is not settled, later ones
  *     go to it or wait, and others pass them. Those without a key are of one key. A message that
  *     comes back goes before later ones that nobody has; a delayed one takes its place when it is
- *     due. Not with priorities, and never changed. Retention waits for what such a queue has
+ *     due. Not with priorities, and changed only for a {@link TopicQueue}. Retention waits for what
+ *     such a queue has
  * @param retryDelay how long a message waits that a consumer gave back
  * @param maxInFlight as many messages may be with consumers, all together; the others wait. -1: any
  *     number
+ * @param orderHeader if not empty, {@code orderedByKey} treats messages without this header as
+ *     having no key, so that they keep the order of their partition
  */
 public record QueueOptions(
         int deliveryLimit,
@@ -44,7 +47,8 @@ public record QueueOptions(
         boolean keepsDead,
         boolean orderedByKey,
         RetryDelay retryDelay,
-        int maxInFlight) {
+        int maxInFlight,
+        String orderHeader) {
     /** What a full queue does. */
     public enum Overflow {
         /** The oldest message is dead ({@link DeathReason#OVERFLOW}). */
@@ -107,6 +111,36 @@ public record QueueOptions(
             throw new IllegalArgumentException(
                     "a queue delivers by priority or in the order of each key, not both");
         }
+    }
+
+    /** Without an {@code orderHeader}. */
+    public QueueOptions(
+            int deliveryLimit,
+            boolean singleActiveConsumer,
+            long acknowledgeWithinMillis,
+            long messageTtlMillis,
+            long maxMessages,
+            long maxBytes,
+            Overflow overflow,
+            int maxPriority,
+            boolean keepsDead,
+            boolean orderedByKey,
+            RetryDelay retryDelay,
+            int maxInFlight) {
+        this(
+                deliveryLimit,
+                singleActiveConsumer,
+                acknowledgeWithinMillis,
+                messageTtlMillis,
+                maxMessages,
+                maxBytes,
+                overflow,
+                maxPriority,
+                keepsDead,
+                orderedByKey,
+                retryDelay,
+                maxInFlight,
+                "");
     }
 
     /** With any number of messages in flight. */
@@ -188,6 +222,11 @@ public record QueueOptions(
         return with(it -> it.orderedByKey = ordered);
     }
 
+    /** See {@code orderHeader}. */
+    public QueueOptions withOrderHeader(String name) {
+        return with(it -> it.orderHeader = name);
+    }
+
     /** See {@code retryDelay}. */
     public QueueOptions withRetryDelay(RetryDelay delay) {
         return with(it -> it.retryDelay = delay);
@@ -218,6 +257,7 @@ public record QueueOptions(
         private boolean orderedByKey;
         private RetryDelay retryDelay;
         private int maxInFlight;
+        private String orderHeader;
 
         Draft(QueueOptions from) {
             deliveryLimit = from.deliveryLimit;
@@ -232,6 +272,7 @@ public record QueueOptions(
             orderedByKey = from.orderedByKey;
             retryDelay = from.retryDelay;
             maxInFlight = from.maxInFlight;
+            orderHeader = from.orderHeader;
         }
 
         QueueOptions done() {
@@ -247,7 +288,8 @@ public record QueueOptions(
                     keepsDead,
                     orderedByKey,
                     retryDelay,
-                    maxInFlight);
+                    maxInFlight,
+                    orderHeader);
         }
     }
 }

@@ -5,6 +5,7 @@ package io.mortise.spi.queue;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -41,6 +42,35 @@ public interface TopicQueue extends Queue {
      *     {@code NOT_READY} if the queue reads no such partition now
      */
     CompletionStage<Void> seek(int partition, long offset, Executor executor);
+
+    /**
+     * Lets a lease expire {@code millis} from now; 0 releases the message.
+     *
+     * @return completes once the result outlives kill -9
+     */
+    default CompletionStage<QueueLease.Result> renewLease(
+            QueueLease lease, long millis, Executor executor) {
+        return CompletableFuture.completedFuture(QueueLease.Result.EXPIRED); // it has no leases
+    }
+
+    /**
+     * Ends a lease.
+     *
+     * @return completes once the result outlives kill -9
+     */
+    default CompletionStage<QueueLease.Result> endLease(
+            QueueLease lease, QueueLease.Outcome outcome, Executor executor) {
+        return CompletableFuture.completedFuture(QueueLease.Result.EXPIRED); // it has no leases
+    }
+
+    /**
+     * Reports that clients cannot reach the queue for a while. The current leases stay valid, but
+     * their expiry counts as no return unless they are renewed first. A restart of the broker has
+     * the same effect.
+     */
+    default void interruptLeases() {
+        // It has no leases.
+    }
 
     /**
      * How a queue stands in one partition.

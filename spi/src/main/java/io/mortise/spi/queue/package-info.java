@@ -5,7 +5,7 @@
  * holds references into the topics that its filters match. Buffers are Netty's.
  */
 @NullMarked
-@Version("0.3.2")
+@Version("0.3.3")
 @Export
 package io.mortise.spi.queue;
 

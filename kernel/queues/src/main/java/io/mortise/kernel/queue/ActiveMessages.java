@@ -27,17 +27,41 @@ final class ActiveMessages extends MessageSource {
     private @Nullable MessageAttributes messageAttributes;
 
     /** Null: messages of a key may be with several consumers. */
-    private final @Nullable KeyOrder order;
+    private @Nullable KeyOrder order;
+
+    /** Null until the first message is leased. */
+    private @Nullable Leases leases;
 
     ActiveMessages(Backlog backlog, Place from) {
         this.backlog = backlog;
         this.inFlight = new InFlightMessages(from.handed, from.returns);
-        this.order = options().orderedByKey() ? new KeyOrder(dispatcher().consumers()) : null;
+        if (from.leases != null) {
+            from.leases.forEach((offset, lease) -> restoreLease(from, offset, lease));
+        }
+        updateOrder();
         this.lines = new ReadyQueues(this, from.left());
         if (from.messageAttributes != null) {
             restore(from.left(), from.messageAttributes);
         }
         waiting(lines.size(), 0);
+    }
+
+    private void restoreLease(Place from, long offset, Leases.Stored lease) {
+        if (!from.left().remove(offset)) {
+            from.done().add(offset); // Recovery has yet to read it, and must skip it.
+        }
+        inFlight.give(offset);
+        queue().limits().inFlight(1);
+        createLeases().restore(offset, lease);
+    }
+
+    private void updateOrder() {
+        String header = options().orderHeader();
+        if (!options().orderedByKey()) {
+            order = null;
+        } else if (order == null || !order.header().equals(header)) {
+            order = new KeyOrder(dispatcher().consumers(), header, inFlight.inFlight());
+        }
     }
 
     /** Has those wait elsewhere that have a priority, or are not due. */
@@ -323,6 +347,38 @@ final class ActiveMessages extends MessageSource {
         backlog.changed();
     }
 
+    /** Leases a message that its consumer has given up. */
+    void lease(long offset, long token, long millis) {
+        if (order != null) {
+            order.lease(offset);
+        }
+        createLeases().add(offset, token, millis);
+    }
+
+    /** Returns null if no message was leased. */
+    @Nullable Leases leases() {
+        return leases;
+    }
+
+    private Leases createLeases() {
+        if (leases == null) {
+            leases = new Leases(backlog);
+        }
+        return leases;
+    }
+
+    /** Frees the table of leases. Only for a partition that was stored as idle. */
+    void dropLeases() {
+        leases = null;
+    }
+
+    /** See {@link Leases#cut}. */
+    void cutLeases(long from) {
+        if (leases != null) {
+            leases.cut(from);
+        }
+    }
+
     @Override
     int returns(long offset) {
         return inFlight.returns(offset);
@@ -390,6 +446,7 @@ final class ActiveMessages extends MessageSource {
 
     /** The queue's options have changed. */
     void change() {
+        updateOrder();
         lines.lower(options().maxPriority());
         lines.disarm();
         dispatcher().waits(this);
@@ -406,12 +463,16 @@ final class ActiveMessages extends MessageSource {
 
     /** The log was cut there. */
     void cut(long end) {
+        cutLeases(end);
         lines.remove(end, Long.MAX_VALUE);
         queue().limits().delayed(messageAttributes == null ? 0 : -messageAttributes.cut(end));
     }
 
     /** Nothing is read any more. */
     void end() {
+        if (leases != null) {
+            leases.close();
+        }
         lines.disarm();
         waiting(-lines.size(), 0);
         queue().limits().inFlight(-inFlight.inFlight().size());

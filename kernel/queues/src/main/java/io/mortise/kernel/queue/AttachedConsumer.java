@@ -47,6 +47,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     /** What the next {@link ConsumerCommands.Kind#RENEW} is about. */
     private long renewMillis;
 
+    private long leaseToken;
     private long bytesUnderWay;
     private long lastTag;
     private long takenTag;
@@ -138,6 +139,8 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
             case REJECT -> reject(unsettled.find(number));
             case RENEW_FOR -> renewMillis = number;
             case RENEW -> renew(unsettled.find(number), renewMillis);
+            case LEASE_TOKEN -> leaseToken = number;
+            case LEASE -> lease(unsettled.find(number));
             case TAKEN -> taken(number);
             case REFUSED -> {
                 refusals++;
@@ -236,6 +239,16 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         } else if (at >= 0) {
             disarm(at);
             arm(at, millis);
+        }
+    }
+
+    private void lease(int at) {
+        if (at >= 0 && queue.overTopic() && unsettled.source(at) instanceof ActiveMessages active) {
+            long offset = unsettled.offset(at);
+            settle(at);
+            active.lease(offset, leaseToken, renewMillis);
+        } else {
+            renew(at, renewMillis);
         }
     }
 

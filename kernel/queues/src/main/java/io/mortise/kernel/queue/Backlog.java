@@ -103,6 +103,7 @@ final class Backlog {
                 dead.cut(end);
             }
         }
+        active.cutLeases(end);
         active.inFlight().cut(end);
         if (progress.beforeStart(end)) {
             queue.startAt(key, end);

@@ -29,6 +29,10 @@ final class ConsumerCommands {
         RENEW_FOR,
         /** Tag. */
         RENEW,
+        /** The token of the next lease. */
+        LEASE_TOKEN,
+        /** Tag. */
+        LEASE,
         /** The listener took everything up to this tag. */
         TAKEN,
         /** The listener took no more than this tag; the rest goes back. */

@@ -268,6 +268,18 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     }
 
     @Override
+    public void lease(long leased, long token, long millis) {
+        if (token < 0 || millis < 1) {
+            throw new IllegalArgumentException(
+                    "a lease needs a token from 0 and a duration from 1 ms, not %d and %d"
+                            .formatted(token, millis));
+        }
+        settle(ConsumerCommands.Kind.RENEW_FOR, millis);
+        settle(ConsumerCommands.Kind.LEASE_TOKEN, token);
+        settle(ConsumerCommands.Kind.LEASE, leased);
+    }
+
+    @Override
     public CompletionStage<Void> settled() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         AttachedConsumer lanes = attached;

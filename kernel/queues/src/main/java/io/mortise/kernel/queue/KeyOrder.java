@@ -33,7 +33,7 @@ final class KeyOrder {
 
         int held;
 
-        /** Whether the holder may not read any more of them. */
+        /** Whether the others must wait: one is leased, or the holder may not read them. */
         boolean barred;
 
         Key(ByteBuffer name) {
@@ -58,12 +58,37 @@ final class KeyOrder {
     /** What waits below is known. */
     private long looked;
 
-    KeyOrder(Consumers consumers) {
+    /** See {@link io.mortise.spi.queue.QueueOptions#orderHeader}. */
+    private final String header;
+
+    /**
+     * Messages in flight from before a restart or a change of order. Their keys are unknown, so the
+     * whole partition waits for them.
+     */
+    private final Offsets inherited = new Offsets();
+
+    KeyOrder(Consumers consumers, String header, Offsets inFlight) {
         this.consumers = consumers;
+        this.header = header;
+        inFlight.each(inherited::add);
+    }
+
+    String header() {
+        return header;
+    }
+
+    private ByteBuffer keyOf(RecordView record) {
+        boolean keyed =
+                header.isEmpty()
+                        || record.headers().stream().anyMatch(it -> it.name().equals(header));
+        return keyed ? record.key() : ByteBuffer.allocate(0);
     }
 
     /** The first message at or past {@code from} that is worth a look, or -1. */
     long next(Offsets waiting, long from) {
+        if (!inherited.isEmpty()) {
+            return -1;
+        }
         long next = passedOver < MOST_PASSED_OVER ? unknown(waiting, from) : -1;
         next = earlier(next, free.ceiling(from));
         for (Map.Entry<AttachedConsumer, NavigableSet<Long>> each : taken.entrySet()) {
@@ -89,10 +114,13 @@ final class KeyOrder {
 
     /** Whether a message may go now, to {@link #holder} if there is one. */
     boolean frees(RecordView record) {
+        if (!inherited.isEmpty()) {
+            return false;
+        }
         long offset = record.offset();
         Key key = known.get(offset);
         if (key == null) {
-            key = keys.computeIfAbsent(record.key(), Key::new);
+            key = keys.computeIfAbsent(keyOf(record), Key::new);
             known.put(offset, key);
             await(key, offset);
         }
@@ -101,7 +129,7 @@ final class KeyOrder {
             unlist(key);
             key.barred = true;
         }
-        boolean free = holder == null || !key.barred && consumers.mayGet(holder);
+        boolean free = !key.barred && (holder == null || consumers.mayGet(holder));
         return free && key.waiting.first() == offset;
     }
 
@@ -113,6 +141,7 @@ final class KeyOrder {
 
     /** A message waits, again or for the first time. */
     void await(long offset) {
+        inherited.remove(offset);
         Key key = known.get(offset);
         if (key == null) {
             looked = Math.min(looked, offset);
@@ -142,6 +171,16 @@ final class KeyOrder {
         }
     }
 
+    /** A message is leased. Later ones of its key wait until none of the key is in flight. */
+    void lease(long offset) {
+        Key key = known.get(offset);
+        if (key != null) {
+            unlist(key);
+            key.holder = null;
+            key.barred = true;
+        }
+    }
+
     private void giveBack(Key key) {
         key.held--;
         if (key.held == 0) {
@@ -154,6 +193,7 @@ final class KeyOrder {
 
     /** A message neither waits nor is with a consumer any more. */
     void forget(long offset) {
+        inherited.remove(offset);
         Key key = known.remove(offset);
         if (key == null) {
             return;

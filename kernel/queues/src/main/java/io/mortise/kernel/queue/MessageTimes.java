@@ -40,6 +40,11 @@ final class MessageTimes implements Timed {
         return timers.get(offset) != OffsetTable.NONE;
     }
 
+    /** Returns the time for which a contained message waits. */
+    long atMillis(long offset) {
+        return alarms.atMillis((int) timers.get(offset));
+    }
+
     /** Has a message wait, which does not yet. */
     void add(long offset, long atMillis) {
         timers.put(offset, alarms.add(atMillis, this, offset));

@@ -209,7 +209,8 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         return this.<Void>ask(
                 executor,
                 reply -> {
-                    if (options.orderedByKey() == spec().options().orderedByKey()) {
+                    if (reader.overTopic()
+                            || options.orderedByKey() == spec().options().orderedByKey()) {
                         reader.change(options, it -> complete(reply, null, it));
                     } else {
                         reply.refuse(

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -51,11 +53,15 @@ final class QueueEvents implements StateCodec<QueueRecord> {
     /** All there is to say, in the middle of a transaction. */
     private static final byte WHOLE_WITHIN = 5;
 
+    /** Added to one of the above if the partition's leases follow. */
+    private static final byte WITH_LEASES = 64;
+
     /** Of a queue's options: what is set, and what follows. */
     private static final byte ORDERED_BY_KEY = 1;
 
     private static final byte RETRY_DELAY = 2;
     private static final byte MAX_IN_FLIGHT = 4;
+    private static final byte ORDER_HEADER = 8;
 
     private static final OffsetsByLevel NONE_DEAD = new OffsetsByLevel();
     private static final int NUMBER_INDEX = 1;
@@ -152,6 +158,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
             long looked = backlog.progress().looked();
             writeIdle(out, backlog.key(), looked);
             backlog.changes().notedIdle(looked);
+            backlog.active().dropLeases();
         } else {
             writeWhole(out, backlog);
         }
@@ -164,9 +171,9 @@ final class QueueEvents implements StateCodec<QueueRecord> {
     private static void writeWhole(ByteBuf out, Backlog backlog) {
         LogPosition position = backlog.progress().position();
         if (position.inTransaction()) {
-            writePartition(out, backlog.key()).writeByte(WHOLE_WITHIN).writeLong(position.within());
+            writeHead(out, backlog, WHOLE_WITHIN).writeLong(position.within());
         } else {
-            writePartition(out, backlog.key()).writeByte(WHOLE);
+            writeHead(out, backlog, WHOLE);
         }
         int before = out.writerIndex();
         long looked = position.offset();
@@ -183,6 +190,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
             messageAttributes.write(out);
             out.setInt(length, out.writerIndex() - length - Integer.BYTES);
         }
+        writeLeases(out, backlog, true);
         backlog.changes().noted(out.writerIndex() - before, looked);
     }
 
@@ -210,14 +218,27 @@ final class QueueEvents implements StateCodec<QueueRecord> {
     }
 
     private static void writeChanges(ByteBuf out, Backlog backlog) {
-        writePartition(out, backlog.key()).writeByte(CHANGES);
+        writeHead(out, backlog, CHANGES);
         int before = out.writerIndex();
         PartitionChanges changes = backlog.changes();
         out.writeLong(backlog.active().inFlight().handed());
         changes.died().write(out);
         changes.settled().write(out);
         writeReturns(out, changes.returned());
+        writeLeases(out, backlog, false);
         changes.changesNoted(out.writerIndex() - before);
+    }
+
+    private static ByteBuf writeHead(ByteBuf out, Backlog backlog, byte how) {
+        return writePartition(out, backlog.key())
+                .writeByte(backlog.active().leases() == null ? how : how | WITH_LEASES);
+    }
+
+    private static void writeLeases(ByteBuf out, Backlog backlog, boolean all) {
+        Leases leases = backlog.active().leases();
+        if (leases != null) {
+            leases.write(out, all);
+        }
     }
 
     private static void writeReturns(ByteBuf out, Map<Long, Integer> returns) {
@@ -265,7 +286,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         for (int i = in.readInt(); i > 0; i--) {
             PartitionKey partition = readPartition(in);
             byte how = in.readByte();
-            switch (how) {
+            switch (how & ~WITH_LEASES) {
                 case WHOLE -> queue.places.put(partition, readPlace(LogPosition.OUTSIDE, in));
                 case WHOLE_WITHIN -> queue.places.put(partition, readPlace(in.readLong(), in));
                 case CHANGES ->
@@ -274,6 +295,11 @@ final class QueueEvents implements StateCodec<QueueRecord> {
                 case GONE -> queue.places.remove(partition);
                 case IDLE -> queue.places.put(partition, readIdle(in));
                 default -> throw new IllegalStateException("a partition is told as " + how);
+            }
+            if ((how & WITH_LEASES) != 0) {
+                Place place = Objects.requireNonNull(queue.places.get(partition));
+                place.leases = place.leases == null ? new TreeMap<>() : place.leases;
+                Leases.read(in, place.leases);
             }
         }
     }
@@ -407,13 +433,17 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         out.writeByte(
                 (options.orderedByKey() ? ORDERED_BY_KEY : 0)
                         | (delays ? RETRY_DELAY : 0)
-                        | (bounded ? MAX_IN_FLIGHT : 0));
+                        | (bounded ? MAX_IN_FLIGHT : 0)
+                        | (options.orderHeader().isEmpty() ? 0 : ORDER_HEADER));
         if (delays) {
             out.writeLong(delay.millis()).writeLong(delay.mostMillis());
             out.writeBoolean(delay.released()).writeBoolean(delay.failed());
         }
         if (bounded) {
             out.writeInt(options.maxInFlight());
+        }
+        if (!options.orderHeader().isEmpty()) {
+            writeText(out, options.orderHeader());
         }
     }
 
@@ -438,7 +468,8 @@ final class QueueEvents implements StateCodec<QueueRecord> {
                                 in.readLong(), in.readLong(), in.readBoolean(), in.readBoolean());
         return known.withOrderedByKey((more & ORDERED_BY_KEY) != 0)
                 .withRetryDelay(delay)
-                .withMaxInFlight((more & MAX_IN_FLIGHT) == 0 ? -1 : in.readInt());
+                .withMaxInFlight((more & MAX_IN_FLIGHT) == 0 ? -1 : in.readInt())
+                .withOrderHeader((more & ORDER_HEADER) == 0 ? "" : readText(in));
     }
 
     private static ByteBuf writePartition(ByteBuf out, PartitionKey partition) {

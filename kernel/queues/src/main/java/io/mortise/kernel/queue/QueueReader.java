@@ -220,6 +220,11 @@ final class QueueReader implements CatchUpReader.Taker {
         starts.put(partition.index(), offset);
     }
 
+    /** Returns true for a {@link TopicQueue}. */
+    boolean overTopic() {
+        return source != null;
+    }
+
     /** Whether a partition's messages may be its. */
     boolean reads(PartitionKey partition) {
         return source == null

@@ -3,12 +3,14 @@
 package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.Feed;
+import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Reason;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.QueueFilter;
+import io.mortise.spi.queue.QueueLease;
 import io.mortise.spi.queue.QueueSource;
 import io.mortise.spi.queue.TopicQueue;
 
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** A queue over a topic or one partition, as others see it. Any thread. */
 final class SourcedQueue extends NamedQueue implements TopicQueue {
@@ -121,6 +124,59 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
                             Reason.NOT_READY,
                             "queue '" + spec().name() + "' reads no partition " + partition);
                 });
+    }
+
+    @Override
+    public CompletionStage<QueueLease.Result> renewLease(
+            QueueLease lease, long millis, Executor executor) {
+        return changeLease(lease, leases -> leases.renew(lease.offset(), millis), executor);
+    }
+
+    @Override
+    public CompletionStage<QueueLease.Result> endLease(
+            QueueLease lease, QueueLease.Outcome outcome, Executor executor) {
+        return changeLease(lease, leases -> leases.end(lease.offset(), outcome), executor);
+    }
+
+    private CompletionStage<QueueLease.Result> changeLease(
+            QueueLease lease, Consumer<Leases> change, Executor executor) {
+        return ask(
+                executor,
+                reply -> {
+                    QueueLease.Result result = apply(lease, change);
+                    reader().notes().whenDurable(it -> complete(reply, result, it));
+                });
+    }
+
+    private QueueLease.Result apply(QueueLease lease, Consumer<Leases> change) {
+        long offset = lease.offset();
+        Backlog backlog =
+                reader().backlogs().get(new PartitionKey(source.topic(), lease.partition()));
+        if (backlog == null || offset < 0) {
+            return QueueLease.Result.EXPIRED;
+        }
+        Leases leases = backlog.active().leases();
+        if (leases != null && leases.contains(lease)) {
+            change.accept(leases);
+            reader().dispatcher().goOnIfWaiting();
+            return QueueLease.Result.APPLIED;
+        }
+        boolean read = offset < backlog.progress().looked() || backlog.doneBefore(offset);
+        return read && new Stragglers(backlog).nextAlive(offset) != offset
+                ? QueueLease.Result.ALREADY_SETTLED
+                : QueueLease.Result.EXPIRED;
+    }
+
+    @Override
+    public void interruptLeases() {
+        reader().lane().execute(() -> reader().backlogs().busy().forEach(SourcedQueue::interrupt));
+    }
+
+    private static void interrupt(Backlog backlog) {
+        Leases leases = backlog.active().leases();
+        if (leases != null) {
+            leases.interrupt();
+        }
     }
 
     @Override

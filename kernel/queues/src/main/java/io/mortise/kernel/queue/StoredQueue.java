@@ -47,6 +47,9 @@ final class StoredQueue {
         /** What {@link MessageAttributes} wrote of those that are left; null: nothing. */
         @Nullable ByteBuf messageAttributes;
 
+        /** The leases in the order of their offsets, or null if there never was one. */
+        @Nullable Map<Long, Leases.Stored> leases;
+
         /** Nothing is left below {@code offset}. */
         void lookAsIdle(long offset) {
             idle = true;

@@ -44,6 +44,12 @@ public interface Topics {
      */
     CompletionStage<Topic> createAutomatically(TenantId tenant, String name);
 
+    /** As {@link #createAutomatically(TenantId, String)}; see {@link TopicSpec#exactName}. */
+    default CompletionStage<Topic> createAutomatically(
+            TenantId tenant, String name, boolean exactName) {
+        return createAutomatically(tenant, name); // for a broker that compares all names exactly
+    }
+
     /** Deletes a topic and its logs, even if queues or sessions lose messages. */
     CompletionStage<Void> delete(TopicId id);
 
@@ -82,15 +88,28 @@ public interface Topics {
      *
      * @param partitions -1 for the default
      * @param internal invisible to filters, publishing by clients refused
+     * @param exactName whether the name may differ from another topic's only in {@code .} and
+     *     {@code _}, which Kafka's rules forbid
      */
     record TopicSpec(
             TenantId tenant,
             String name,
             int partitions,
             Map<String, String> configs,
-            boolean internal) {
+            boolean internal,
+            boolean exactName) {
         public TopicSpec {
             configs = Map.copyOf(configs);
+        }
+
+        /** With a name that follows Kafka's rules. */
+        public TopicSpec(
+                TenantId tenant,
+                String name,
+                int partitions,
+                Map<String, String> configs,
+                boolean internal) {
+            this(tenant, name, partitions, configs, internal, false);
         }
     }
 

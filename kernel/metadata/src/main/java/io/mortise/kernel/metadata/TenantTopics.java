@@ -6,18 +6,22 @@ import io.mortise.spi.TopicId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
 /** The topic names of one tenant. Immutable. */
 public final class TenantTopics {
     static final TenantTopics EMPTY =
             new TenantTopics(PersistentMap.empty(), PersistentMap.empty(), 0);
 
     private final PersistentMap<String, TopicId> byName;
-    private final PersistentMap<String, String> byMetricName;
+    private final PersistentMap<String, List<String>> byMetricName;
     private final int autoCreated;
 
     private TenantTopics(
             PersistentMap<String, TopicId> byName,
-            PersistentMap<String, String> byMetricName,
+            PersistentMap<String, List<String>> byMetricName,
             int autoCreated) {
         this.byName = byName;
         this.byMetricName = byMetricName;
@@ -30,11 +34,12 @@ public final class TenantTopics {
     }
 
     /**
-     * The topic that has this name but for {@code .} in place of {@code _}, the same one included,
-     * or null.
+     * A topic that has this name but for {@code .} in place of {@code _}, the same one included, or
+     * null.
      */
     public @Nullable String colliding(String name) {
-        return byMetricName.find(metricName(name));
+        List<String> similar = byMetricName.find(metricName(name));
+        return similar == null ? null : similar.getFirst();
     }
 
     /** How many exist because someone used them. */
@@ -45,15 +50,29 @@ public final class TenantTopics {
     TenantTopics with(TopicEntry topic) {
         return new TenantTopics(
                 byName.with(topic.name(), topic.id()),
-                byMetricName.with(metricName(topic.name()), topic.name()),
+                index(topic.name(), true),
                 autoCreated + (topic.autoCreated() ? 1 : 0));
     }
 
     TenantTopics without(TopicEntry topic) {
         return new TenantTopics(
                 byName.without(topic.name()),
-                byMetricName.without(metricName(topic.name())),
+                index(topic.name(), false),
                 autoCreated - (topic.autoCreated() ? 1 : 0));
+    }
+
+    /** Returns {@link #byMetricName} with a name added or removed. */
+    private PersistentMap<String, List<String>> index(String name, boolean present) {
+        String key = metricName(name);
+        List<String> similar =
+                new ArrayList<>(Objects.requireNonNullElse(byMetricName.find(key), List.of()));
+        similar.remove(name);
+        if (present) {
+            similar.add(name);
+        }
+        return similar.isEmpty()
+                ? byMetricName.without(key)
+                : byMetricName.with(key, List.copyOf(similar));
     }
 
     private static String metricName(String name) {

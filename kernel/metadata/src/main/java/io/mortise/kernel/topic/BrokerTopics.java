@@ -158,9 +158,17 @@ public final class BrokerTopics implements Topics, AutoCloseable {
 
     @Override
     public CompletionStage<Topic> createAutomatically(TenantId tenant, String name) {
+        return createAutomatically(tenant, name, false);
+    }
+
+    @Override
+    public CompletionStage<Topic> createAutomatically(
+            TenantId tenant, String name, boolean exactName) {
         TopicSpec special = automaticSpecs.apply(tenant, name);
         TopicSpec spec =
-                special != null ? special : new TopicSpec(tenant, name, -1, Map.of(), false);
+                special != null
+                        ? special
+                        : new TopicSpec(tenant, name, -1, Map.of(), false, exactName);
         Key key = new Key(tenant, name);
         CompletableFuture<Topic> mine = new CompletableFuture<>();
         CompletableFuture<Topic> other = creating.putIfAbsent(key, mine);

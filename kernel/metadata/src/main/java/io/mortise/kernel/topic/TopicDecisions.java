@@ -220,10 +220,10 @@ final class TopicDecisions {
                     "topic name '" + name + "' is reserved for the broker");
         }
         String other = image.names(spec.tenant()).colliding(name);
-        if (name.equals(other)) {
+        if (image.names(spec.tenant()).find(name) != null) {
             throw new RefusedException(Reason.TOPIC_EXISTS, "topic '" + name + "' exists already");
         }
-        if (other != null) {
+        if (other != null && !spec.exactName()) {
             throw new RefusedException(
                     Reason.INVALID_TOPIC_NAME,
                     "topic name '"

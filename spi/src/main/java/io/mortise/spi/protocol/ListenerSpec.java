@@ -12,6 +12,18 @@ package io.mortise.spi.protocol;
  *     port
  * @param firstFrameTimeoutSeconds a connection that has not called {@link Connection#established}
  *     by then is closed
+ * @param secondPortOffset if not 0, the listener also accepts connections on its port plus this
+ *     number, unless another listener or process uses that port
  */
 public record ListenerSpec(
-        String name, int defaultPort, Detector detector, int firstFrameTimeoutSeconds) {}
+        String name,
+        int defaultPort,
+        Detector detector,
+        int firstFrameTimeoutSeconds,
+        int secondPortOffset) {
+    /** With one port. */
+    public ListenerSpec(
+            String name, int defaultPort, Detector detector, int firstFrameTimeoutSeconds) {
+        this(name, defaultPort, detector, firstFrameTimeoutSeconds, 0);
+    }
+}

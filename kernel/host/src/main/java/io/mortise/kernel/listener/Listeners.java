@@ -20,6 +20,7 @@ import io.netty.util.NetUtil;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -257,6 +258,13 @@ public final class Listeners implements AutoCloseable {
         int number = wanted.port() == -1 ? request.spec().defaultPort() : wanted.port();
         for (Map.Entry<String, Port> owner : byListener.entrySet()) {
             Port port = owner.getValue();
+            if (PortSharing.overlap(wanted, port.settings()) && port.closeSecond(number)) {
+                LOG.info(
+                        "Listener '{}' leaves its second port {} to listener '{}'",
+                        owner.getKey(),
+                        number,
+                        name);
+            }
             if (number != 0
                     && port.number() == number
                     && PortSharing.overlap(wanted, port.settings())) {
@@ -280,6 +288,9 @@ public final class Listeners implements AutoCloseable {
                         new FirstFrames(clock, UNDECIDED_NANOS, metrics.overdue()));
         try {
             bindAll(name, wanted, number, port);
+            if (request.spec().secondPortOffset() != 0) {
+                bindSecond(name, port, port.number() + request.spec().secondPortOffset());
+            }
             return port;
         } catch (RefusedException refused) {
             port.close();
@@ -301,6 +312,25 @@ public final class Listeners implements AutoCloseable {
         }
         if (port.addresses().isEmpty()) {
             throw BindFailure.noAddress(name, wanted.addresses());
+        }
+    }
+
+    /** A second port is optional, so a failure is only logged. */
+    private static void bindSecond(String name, Port port, int number) {
+        try {
+            for (InetSocketAddress bound : port.addresses()) {
+                port.bind(bound.getAddress(), number);
+            }
+            LOG.info("Listener '{}' also accepts connections on port {}", name, number);
+        } catch (Exception failed) {
+            port.closeSecond(number);
+            LOG.atLevel(port.settings().port() == 0 ? Level.INFO : Level.WARN)
+                    .log(
+                            "Listener '{}' cannot open its second port {}, so clients that use that"
+                                    + " port cannot connect: {}",
+                            name,
+                            number,
+                            failed.getMessage());
         }
     }
 

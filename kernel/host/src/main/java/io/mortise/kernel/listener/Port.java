@@ -72,8 +72,23 @@ final class Port {
         return ((InetSocketAddress) servers.getFirst().localAddress()).getPort();
     }
 
+    /** Returns the bound addresses, without those of a second port. */
     List<InetSocketAddress> addresses() {
-        return servers.stream().map(server -> (InetSocketAddress) server.localAddress()).toList();
+        return servers.stream().map(Port::address).filter(it -> it.getPort() == number()).toList();
+    }
+
+    private static InetSocketAddress address(Channel server) {
+        return (InetSocketAddress) server.localAddress();
+    }
+
+    /** Closes the second port if it has that number; returns true if it did. */
+    boolean closeSecond(int port) {
+        List<Channel> second =
+                servers.stream()
+                        .filter(it -> port != number() && address(it).getPort() == port)
+                        .toList();
+        second.forEach(server -> server.close().awaitUninterruptibly());
+        return servers.removeAll(second);
     }
 
     ListenerSettings settings() {

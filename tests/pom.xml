@@ -322,6 +322,16 @@
             </exclusions>
         </dependency>
         <dependency>
+            <!-- The reference for SQL92 filters. -->
+            <groupId>org.apache.rocketmq</groupId>
+            <artifactId>rocketmq-filter</artifactId>
+            <version>${rocketmq.version}</version>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
             <!-- What that client needs of the excluded. -->
             <groupId>io.opentelemetry</groupId>
             <artifactId>opentelemetry-api</artifactId>

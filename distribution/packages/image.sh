@@ -99,7 +99,7 @@ stage_layers() {
 build_image() {
     stage_base
     stage_layers
-    pack_image image "$version" 1883,5672,8080,8081,9092,9876,15672
+    pack_image image "$version" 1883,5672,8080,8081,9092,9874,9876,15672
 }
 
 build_slim() {

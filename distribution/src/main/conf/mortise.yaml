@@ -51,7 +51,7 @@ listeners:
 #  amqp-prometheus:                  # metrics by RabbitMQ's names, for its dashboards
 #    bind: [127.0.0.1, "::1"]
 #    port: 15692
-#  rocketmq:                         # name server and broker in one
+#  rocketmq:                         # name server and broker in one; also listens two ports below (the VIP channel)
 #    bind: [127.0.0.1, "::1"]
 #    port: 9876                      # without this line, a free one if 9876 is taken
 #  rocketmq-grpc:                    # for RocketMQ's 5.x clients

@@ -78,7 +78,7 @@ public final class BrokerProcess implements AutoCloseable {
         this.amqpPort = FreePorts.next();
         this.managementPort = FreePorts.next();
         this.prometheusPort = FreePorts.next();
-        this.rocketMqPort = FreePorts.next();
+        this.rocketMqPort = FreePorts.range(3) + 2; // with the VIP port
         this.grpcPort = FreePorts.next();
         writeConfig();
     }

@@ -153,6 +153,22 @@ public final class Applications implements AutoCloseable {
         assertThat(clients.read(name, name).next().getMsgId()).isEqualTo(sent.getMsgId());
     }
 
+    /** The default of old 4.x clients and of rocketmq-dashboard. */
+    public void usesTheVipPort() throws Exception {
+        SendResult sent =
+                clients.start(new DefaultMQProducer("p"), it -> it.setVipChannelEnabled(true))
+                        .send(message("vip"));
+        assertThat(clients.read(name, name).next().getMsgId()).isEqualTo(sent.getMsgId());
+    }
+
+    public void keepsSimilarNamesApart() throws Exception {
+        DefaultMQProducer producer = clients.producer();
+        for (String similar : List.of("dev_" + name, "dev%" + name)) {
+            producer.send(RocketClients.message(similar, similar));
+            assertThat(clients.read(similar, similar).texts(1)).containsExactly(similar);
+        }
+    }
+
     public void filters() throws Exception {
         DefaultMQProducer producer = clients.producer();
         MessageQueue queue = begin(producer);

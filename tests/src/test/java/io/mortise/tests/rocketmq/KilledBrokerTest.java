@@ -8,7 +8,6 @@ import static io.mortise.tests.rocketmq.RocketClients.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.spi.testing.Await;
-import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.kafka.JavaProcess;
 
 import org.apache.rocketmq.client.exception.MQBrokerException;
@@ -32,8 +31,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,6 +49,7 @@ class KilledBrokerTest {
 
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final AtomicInteger numbers = new AtomicInteger();
+    private final Map<String, RemotingCommand> acks = new HashMap<>();
     private volatile boolean decided;
 
     /** The broker's process. */
@@ -90,7 +92,7 @@ class KilledBrokerTest {
     @Test
     @SuppressWarnings("deprecation") // the only way to a heartbeat now, and not in 30 seconds
     void nothingAcknowledgedIsLostAndNoHalfMessageAppears() throws Exception {
-        int port = FreePorts.next();
+        int port = RealRocketMq.freePort();
         for (int life = 0; life < KILLS; life++) {
             sendUntilKilled(port, life + 1);
         }
@@ -119,8 +121,8 @@ class KilledBrokerTest {
     }
 
     @Test
-    void ofPoppedMessagesOnlyTheUnacknowledgedComeAgain() throws Exception {
-        int port = FreePorts.next();
+    void acknowledgementsAndReceiptsOfPoppedMessagesAreKept() throws Exception {
+        int port = RealRocketMq.freePort();
         try (JavaProcess _ = start(port);
                 var clients = new RocketClients("127.0.0.1:" + port);
                 var wire = new WireClient(port)) {
@@ -132,29 +134,37 @@ class KilledBrokerTest {
         }
         try (JavaProcess _ = start(port);
                 var wire = new WireClient(port)) {
-            assertThat(pop(wire, 3)).containsExactlyInAnyOrder("open 1", "open 2", "open 3");
+            assertThat(wire.call(acks.get("open 1")).getCode()).isZero();
+            assertThat(wire.call(acks.get("done 1")).getCode()).as("repeated").isZero();
+            RemotingCommand release = acks.get("open 2");
+            release.setCode(RequestCode.CHANGE_MESSAGE_INVISIBLETIME);
+            release.addExtField("invisibleTime", "0");
+            assertThat(wire.call(release).getCode()).isZero();
+            assertThat(pop(wire, 1)).containsExactly("open 2");
             assertThat(wire.call(RequestCode.POP_MESSAGE, POP + 0, "").getCode())
                     .isEqualTo(ResponseCode.POLLING_TIMEOUT);
         }
     }
 
     /** Takes at least so many, and acknowledges those that say "done". */
-    private static List<String> pop(WireClient wire, int count) throws Exception {
+    private List<String> pop(WireClient wire, int count) throws Exception {
         List<String> bodies = new ArrayList<>();
         while (bodies.size() < count) {
             RemotingCommand popped = wire.call(RequestCode.POP_MESSAGE, POP + 30_000, "");
             assertThat(popped.getCode()).as(popped.getRemark()).isZero();
             for (MessageExt each : MessageDecoder.decodes(ByteBuffer.wrap(popped.getBody()))) {
                 bodies.add(text(each));
+
+                RemotingCommand ack =
+                        WireClient.request(
+                                RequestCode.ACK_MESSAGE,
+                                "consumerGroup=g topic=t queueId=%d offset=%d"
+                                        .formatted(each.getQueueId(), each.getQueueOffset()),
+                                "");
+                ack.addExtField(
+                        "extraInfo", "0 " + popped.getExtFields().get("popTime") + " 600000 0");
+                acks.put(text(each), ack);
                 if (text(each).startsWith("done")) {
-                    RemotingCommand ack =
-                            WireClient.request(
-                                    RequestCode.ACK_MESSAGE,
-                                    "consumerGroup=g topic=t queueId=%d offset=%d"
-                                            .formatted(each.getQueueId(), each.getQueueOffset()),
-                                    "");
-                    ack.addExtField(
-                            "extraInfo", "0 " + popped.getExtFields().get("popTime") + " 600000 0");
                     // A repetition's answer promises as much as the first one's would have.
                     wire.write(ack.encode().array());
                     ack.setOpaque(RemotingCommand.createNewRequestId());

@@ -67,9 +67,8 @@ class MqAdminTest {
         assertThat(mqadmin("topicStatus -t shop%orders"))
                 .containsPattern("mortise +[01] +0 +1 +20");
         assertThat(mqadmin("updateTopic -b ADDRESS -t shop%orders -r 3 -w 3")).contains("success");
-        assertThat(mqadmin("updateTopic -b ADDRESS -t shop%orders -r 1 -w 1"))
-                .contains("has 3 queues, and Mortise takes none away");
-        assertThat(mqadmin("updateTopic -b ADDRESS -t shop_orders")).contains("shop.orders");
+        assertThat(mqadmin("updateTopic -b ADDRESS -t shop%orders -r 1 -w 1")).contains("success");
+        assertThat(mqadmin("updateTopic -b ADDRESS -t shop_orders")).contains("success");
         assertThat(mqadmin("updateTopic -b ADDRESS -t t -a +queue.type=BatchCQ"))
                 .contains("knows the attribute message.type only");
         assertThat(mqadmin("updateTopicPerm -c DefaultCluster -t shop%orders -p 4"))

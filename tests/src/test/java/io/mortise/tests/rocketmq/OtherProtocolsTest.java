@@ -214,8 +214,9 @@ class OtherProtocolsTest {
         try (var wire = new WireClient(broker.port("rocketmq"))) {
             assertThat(wire.call(105, "topic=com%example%bills", "").getRemark())
                     .contains("collides with 'bills'");
-            assertThat(wire.call(310, "a=p b=com_example_bills e=0", "x").getRemark())
-                    .contains("com.example.bills");
+            assertThat(wire.call(310, "a=p b=com_example_bills e=0", "x").getExtFields())
+                    .as("another topic")
+                    .containsEntry("queueOffset", "0");
         }
     }
 

@@ -29,6 +29,8 @@ class RemotingClientsTest {
                     "sendsInEveryForm",
                     "usesBinaryHeaders",
                     "usesTls",
+                    "usesTheVipPort",
+                    "keepsSimilarNamesApart",
                     "filters",
                     "pullsAndWaits",
                     "pullsLitely",
@@ -50,7 +52,10 @@ class RemotingClientsTest {
     /** The applications run side by side: most of their time they wait for the clients' timers. */
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
-        broker = RocketBroker.builder(data, RocketBroker.QUICK).start();
+        broker =
+                RocketBroker.builder(data, RocketBroker.QUICK)
+                        .port("rocketmq", RealRocketMq.freePort())
+                        .start();
         String address = RocketBroker.address(broker);
         threads = Executors.newFixedThreadPool(6);
         for (String name : APPLICATIONS) {

@@ -30,6 +30,10 @@ import java.util.concurrent.CompletionStage;
 /** A started plugin: its listeners and its connections. */
 final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     private static final int DEFAULT_PORT = 9876;
+
+    /** Clients with {@code vipChannelEnabled} connect two ports below the broker's address. */
+    private static final int VIP_PORT_OFFSET = -2;
+
     private static final int FIRST_FRAME_TIMEOUT_SECONDS = 10;
 
     private final Services services;
@@ -59,7 +63,10 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
                                     "rocketmq",
                                     DEFAULT_PORT,
                                     new RemotingDetector(),
-                                    FIRST_FRAME_TIMEOUT_SECONDS),
+                                    FIRST_FRAME_TIMEOUT_SECONDS,
+                                    context.config().flag("vipChannelEnabled")
+                                            ? VIP_PORT_OFFSET
+                                            : 0),
                             this::accept));
             parts.add(grpc.listen());
         } catch (RuntimeException refused) {
@@ -112,6 +119,7 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
 
     @Override
     public void drain(long timeoutNanos) {
+        remoting.pop().beginStop();
         connections.forEach(RemotingConnection::drain);
         long deadline = services.clock().nanoTime() + timeoutNanos;
         grpc.drain(timeoutNanos);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -45,6 +46,7 @@ class InstallsTest {
     private static final int ROUNDS = 20;
 
     private final ResourceLeakDetector.Level level = ResourceLeakDetector.getLevel();
+    private String receipt = "";
 
     /** Its records hold the classes on the stack of every access to a buffer. */
     @BeforeEach
@@ -120,23 +122,18 @@ class InstallsTest {
      * Acknowledges the message that the round before has left invisible, and leaves one so, on an
      * open connection.
      */
-    private static void serve(GrpcBroker bed, int round) {
+    private void serve(GrpcBroker bed, int round) {
         Await.until("the plugin is ready", () -> bed.broker.administration().health().ready());
         RawClient client = bed.closing(new RawClient(bed.broker.port("rocketmq-grpc")));
         if (round > 0) {
-            Message left = client.receive(poll("g", "rounds")).getFirst();
-            assertThat(left.getBody().toStringUtf8()).isEqualTo("" + (round - 1));
-            assertThat(
-                            client.acknowledge(
-                                            "g",
-                                            "rounds",
-                                            left.getSystemProperties().getReceiptHandle())
-                                    .getStatus()
-                                    .getCode())
+
+            assertThat(client.acknowledge("g", "rounds", receipt).getStatus().getCode())
                     .isEqualTo(Code.OK);
         }
         assertThat(client.send(message("rounds", "" + round)).getStatus().getCode())
                 .isEqualTo(Code.OK);
-        assertThat(client.receive(poll("g", "rounds").setBatchSize(9))).hasSize(1);
+        List<Message> received = client.receive(poll("g", "rounds").setBatchSize(9));
+        assertThat(received).map(it -> it.getBody().toStringUtf8()).containsExactly("" + round);
+        receipt = received.getFirst().getSystemProperties().getReceiptHandle();
     }
 }

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.process.KafkaRead;
@@ -361,12 +362,15 @@ class JavaClientTest {
     }
 
     @Test
-    void acknowledgementsOutliveARestartAndClientsGoOn(@TempDir Path data) throws Exception {
+    void acknowledgementsAndReceiptsOutliveARestartAndClientsGoOn(@TempDir Path data)
+            throws Exception {
         EmbeddedBroker first = GrpcBroker.builder(data).start();
         int port = first.port("rocketmq-grpc");
         try (var before = new GrpcBroker(first)) {
             Producer sender = before.producer(before.configuration());
+            before.group("kept", false, 0);
             SimpleConsumer consumer = before.simple("kept", "kept");
+            List<MessageView> open = new ArrayList<>();
             for (String text : List.of("done", "open", "done")) {
                 sender.send(message("kept", text).build());
             }
@@ -374,17 +378,31 @@ class JavaClientTest {
                 if (body(each).equals("done")) {
                     consumer.changeInvisibleDuration(each, Duration.ofMinutes(5));
                     consumer.ack(each);
+                } else {
+                    open.add(each);
                 }
             }
+            sender.send(message("kept", "pushed").build());
+            String pushed =
+                    before.raw()
+                            .receive(RawClient.poll("kept", "kept").setAutoRenew(true))
+                            .getFirst()
+                            .getSystemProperties()
+                            .getReceiptHandle();
             first.close();
 
-            try (var _ = GrpcBroker.builder(data).port("rocketmq-grpc", port).start()) {
+            try (var after = GrpcBroker.builder(data).port("rocketmq-grpc", port).start()) {
                 Await.until("the producer is back", () -> sends(sender));
                 List<MessageView> again = new ArrayList<>();
                 Await.until(
                         "the consumer is back",
-                        () -> receivesInto(consumer, again) && again.size() >= 2);
-                assertThat(again).extracting(GrpcClients::body).containsOnly("open", "new");
+                        () -> receivesInto(consumer, again) && !again.isEmpty());
+                assertThat(again).extracting(GrpcClients::body).containsOnly("new");
+                consumer.ack(open.getFirst());
+                assertThat(before.raw().acknowledge("kept", "kept", pushed).getStatus().getCode())
+                        .hasToString("OK");
+                assertThat(after.broker().topics().find(TenantId.DEFAULT, "rocketmq.dlq.kept"))
+                        .isNull();
             }
         }
     }

@@ -62,6 +62,7 @@ import org.apache.rocketmq.shaded.com.google.protobuf.util.Timestamps;
 import org.apache.rocketmq.shaded.io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -331,6 +332,28 @@ class MethodsTest {
                                 .getSystemProperties()
                                 .getDeliveryAttempt())
                 .isEqualTo(4);
+    }
+
+    @Test
+    @Tag("deep")
+    void aPushConsumersLeaseIsRenewedBeyondItsFirstMinute() {
+        client.send(message("slow", "x"));
+        String handle = handle(connect().receive(poll("g", "slow").setAutoRenew(true)).getFirst());
+        for (int i = 0; i < 3; i++) {
+            assertThat(client.receive(poll("g", "slow"))).isEmpty(); // each waits for 30 s
+        }
+        assertThat(client.acknowledge("g", "slow", handle).getStatus().getCode())
+                .isEqualTo(Code.OK);
+    }
+
+    @Test
+    void aRepeatedPollOfAFifoGroupIsNoNewAttempt() throws Exception {
+        bed.group("once", true, 0);
+        client.send(message("repeated", "x"));
+        var request = poll("once", "repeated").setAutoRenew(true).setAttemptId("same");
+        for (int i = 0; i < 2; i++) {
+            assertThat(bodies(client.receive(request))).containsExactly("x");
+        }
     }
 
     @Test

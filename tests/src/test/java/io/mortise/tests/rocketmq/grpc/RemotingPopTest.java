@@ -9,7 +9,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.rocketmq.WireClient;
 
+import org.apache.rocketmq.client.apis.consumer.FilterExpression;
+import org.apache.rocketmq.client.apis.consumer.FilterExpressionType;
 import org.apache.rocketmq.client.consumer.AckCallback;
 import org.apache.rocketmq.client.consumer.AckResult;
 import org.apache.rocketmq.client.consumer.AckStatus;
@@ -21,6 +24,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageRequestMode;
@@ -35,10 +39,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -191,6 +197,102 @@ class RemotingPopTest {
         assertThat(pop(0).getPopStatus()).isEqualTo(PopStatus.POLLING_NOT_FOUND);
     }
 
+    private static void sendWithKeys(String topic) throws Exception {
+        bed.topic(topic, 1, "FIFO");
+        for (String step : List.of("created", "paid")) {
+            producer.send(new Message(topic, "", step, step.getBytes(UTF_8)));
+        }
+    }
+
+    @Test
+    void aFifoGroupKeepsTheOrderOfAQueueWhateverTheKeys() throws Exception {
+        sendWithKeys("keyed");
+        bed.group("fifo", true, 16);
+        var consumer = bed.simple("fifo", "keyed");
+        var first = GrpcClients.receive(consumer, 1).getFirst();
+        assertThat(GrpcClients.only(consumer, 0)).isEmpty();
+        consumer.ack(first);
+        assertThat(GrpcClients.only(consumer, 1)).containsExactly("paid");
+    }
+
+    @Test
+    void anyGroupCanPopInOrder() throws Exception {
+        sendWithKeys("ordered");
+        MessageExt first = pop("ordered", true, PATIENCE_MILLIS / 2).getMsgFoundList().getFirst();
+        assertThat(pop("ordered", true, 0).getPopStatus()).isEqualTo(PopStatus.POLLING_NOT_FOUND);
+        assertThat(acknowledge(first)).isEqualTo(AckStatus.OK);
+        assertThat(pop("ordered", true, PATIENCE_MILLIS / 2).getMsgFoundList())
+                .map(MessageExt::getKeys)
+                .containsExactly("paid");
+    }
+
+    @Test
+    void makingAGroupFifoRepeatsNothing() throws Exception {
+        sendWithKeys("switched");
+        var consumer = bed.simple("switching", "switched");
+        var both = GrpcClients.receive(consumer, 2);
+        consumer.ack(both.getLast());
+        bed.group("switching", true, 16);
+        assertThat(GrpcClients.only(consumer, 0)).isEmpty();
+        consumer.ack(both.getFirst());
+        assertThat(bed.lag("switching", "switched")).isZero();
+    }
+
+    @Test
+    void aConsumerWaitsForADeletedTopicWithoutCreatingIt() throws Exception {
+        bed.topic("deleted", 1, "NORMAL");
+        bed.admin().deleteTopicInBroker(Set.of(broker()), "deleted");
+        var consumer = bed.simple("patient", "deleted");
+        assertThat(GrpcClients.only(consumer, 0)).isEmpty();
+        assertThat(bed.admin().fetchAllTopicList().getTopicList()).doesNotContain("deleted");
+        send("deleted", "a", 1);
+        assertThat(GrpcClients.only(consumer, 1)).containsExactly("a0");
+    }
+
+    @Test
+    void grpcProducersUseOnlyTheWriteQueues() throws Exception {
+        bed.admin().createAndUpdateTopicConfig(broker(), new TopicConfig("narrow", 4, 1));
+        var sender = bed.producer(bed.configuration());
+        for (int i = 0; i < 4; i++) {
+            sender.send(GrpcClients.message("narrow", "x").build());
+            sender.send(GrpcClients.message("narrow", "x").setMessageGroup("g" + i).build());
+        }
+        assertThat(bed.admin().examineTopicStats("narrow").getOffsetTable().values())
+                .map(it -> it.getMaxOffset())
+                .containsExactlyInAnyOrder(8L, 0L, 0L, 0L);
+    }
+
+    @Test
+    void theLogWarnsOfDifferencesThatClientsCannotSee() throws Exception {
+        try (var log = new LoggedWarnings()) {
+            sendWithKeys("warned");
+            bed.group("warned", false, 0);
+            var like = new FilterExpression("KEYS LIKE '%d'", FilterExpressionType.SQL92);
+            var consumer = bed.simple(bed.configuration(), "warned", "warned", like);
+            var both = GrpcClients.receive(consumer, 2);
+            consumer.ack(both.getLast());
+            log.await("group 'default/warned' uses LIKE");
+            try (var wire = new WireClient(bed.broker.port("rocketmq"))) {
+                wire.call(14, "consumerGroup=warned topic=warned queueId=0", "");
+                log.await("acknowledged by POP");
+                wire.call(
+                        34,
+                        "",
+                        "{'clientID':'c','consumerDataSet':[{'groupName':'a%-%b'},"
+                            + "{'groupName':'late','consumeFromWhere':'CONSUME_FROM_TIMESTAMP'}]}");
+                log.await("cannot join group 'a%-%b'");
+                wire.call(14, "consumerGroup=late topic=warned queueId=0", "");
+                log.await("'default/late' may skip");
+            }
+            consumer.changeInvisibleDuration(both.getFirst(), Duration.ofMillis(1));
+            log.await("exceeded retryMaxTimes");
+            bed.admin().createAndUpdateTopicConfig(broker(), new TopicConfig("warned", 1, 2));
+            log.await("only 1 of the 2 partitions");
+            bed.simple(bed.configuration().setNamespace("live"), "warned", "warned", like);
+            log.await("with a namespace uses topic 'live%warned'");
+        }
+    }
+
     private static String group() {
         var request =
                 new Administration.Request(
@@ -201,11 +303,16 @@ class RemotingPopTest {
     }
 
     private static PopResult pop(long waitMillis) throws Exception {
+        return pop("single", false, waitMillis);
+    }
+
+    private static PopResult pop(String topic, boolean ordered, long waitMillis) throws Exception {
         var header = new PopMessageRequestHeader();
         header.setConsumerGroup("singles");
-        header.setTopic("single");
+        header.setTopic(topic);
         header.setQueueId(-1);
-        header.setMaxMsgNums(32);
+        header.setOrder(ordered);
+        header.setMaxMsgNums(ordered ? 1 : 32);
         header.setInvisibleTime(600_000);
         header.setPollTime(waitMillis);
         var result = new CompletableFuture<PopResult>();
@@ -231,7 +338,7 @@ class RemotingPopTest {
     private static AckStatus acknowledge(MessageExt message) throws Exception {
         var header = new AckMessageRequestHeader();
         header.setConsumerGroup("singles");
-        header.setTopic("single");
+        header.setTopic(message.getTopic());
         header.setQueueId(message.getQueueId());
         header.setOffset(message.getQueueOffset());
         header.setExtraInfo(message.getProperty("POP_CK"));

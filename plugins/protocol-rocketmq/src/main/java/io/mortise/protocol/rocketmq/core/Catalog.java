@@ -114,11 +114,16 @@ public final class Catalog implements Registration {
 
     /** Refuses as INVALID_REQUEST unless the topic has a queue of that id. */
     public static void checkQueue(Topic topic, int queueId) {
-        if (queueId < 0 || queueId >= topic.partitionCount()) {
+        checkQueue(topic, queueId, topic.partitionCount());
+    }
+
+    /** Refuses as INVALID_REQUEST unless the id is among the topic's first {@code queues}. */
+    static void checkQueue(Topic topic, int queueId, int queues) {
+        if (queueId < 0 || queueId >= queues) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
                     "topic '%s' has the queues 0 to %d, not %d"
-                            .formatted(topic.name(), topic.partitionCount() - 1, queueId));
+                            .formatted(topic.name(), queues - 1, queueId));
         }
     }
 
@@ -152,7 +157,17 @@ public final class Catalog implements Registration {
             throw unknown(name);
         }
         requireCreating(caller, name);
-        return topics.createAutomatically(caller.tenant(), stored).thenCompose(Catalog::opened);
+        return topics.createAutomatically(caller.tenant(), stored, true)
+                .thenCompose(Catalog::opened);
+    }
+
+    /** Returns true if the plugin's settings and the rules allow {@link #createAutomatically}. */
+    public boolean mayCreateAutomatically(Caller caller, String name) {
+        return Names.groupOf(name) != null
+                || (autoCreate
+                        && (caller.mayOnCluster(Operation.CREATE)
+                                || caller.may(
+                                        Operation.CREATE, ResourceType.TOPIC, names.stored(name))));
     }
 
     /** Refuses unless the rules let the caller create a topic of that name. */
@@ -173,7 +188,8 @@ public final class Catalog implements Registration {
             return opened(there);
         }
         return topics.create(
-                        new Topics.TopicSpec(tenant, names.stored(name), queues, Map.of(), false))
+                        new Topics.TopicSpec(
+                                tenant, names.stored(name), queues, Map.of(), false, true))
                 .exceptionallyCompose(
                         failure -> {
                             Topic madeMeanwhile = find(tenant, name);

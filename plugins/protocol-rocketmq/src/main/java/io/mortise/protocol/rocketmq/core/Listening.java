@@ -37,7 +37,8 @@ public final class Listening {
                                     spec.name(),
                                     0,
                                     spec.detector(),
-                                    spec.firstFrameTimeoutSeconds()),
+                                    spec.firstFrameTimeoutSeconds(),
+                                    spec.secondPortOffset()),
                             acceptor);
             LOG.warn(
                     "Listener '{}' is on a free port instead of {}: {}",

@@ -40,15 +40,7 @@ public final class Sender {
 
     /** What clients and brokers note on a message's way; a consumer gets this broker's. */
     private static final List<String> TRANSIENT =
-            List.of(
-                    "WAIT",
-                    "POP_CK",
-                    "MIN_OFFSET",
-                    "MAX_OFFSET",
-                    "CONSUME_START_TIME",
-                    Properties.CLUSTER,
-                    Properties.REGION,
-                    Properties.TRACE_ON);
+            List.of("POP_CK", Properties.CLUSTER, Properties.REGION, Properties.TRACE_ON);
 
     /** Of features that this broker does not have; to store such a message would mislead. */
     private static final List<String> UNSUPPORTED =
@@ -131,10 +123,9 @@ public final class Sender {
     /** When they are due: 0, a time, or {@link HeldMessage#UNDECIDED}. */
     private long check(List<RocketMessage> messages) {
         long now = services.clock().wallMillis();
-        long bytes = 0;
+        long bytes = bodyBytes(messages);
         long due = 0;
         for (RocketMessage message : messages) {
-            bytes += message.body().length;
             checkProperties(message.properties());
             due = services.delays().dueMillis(message.properties(), now);
             if (message.transactional() && due != 0) {
@@ -155,6 +146,14 @@ public final class Sender {
                             .formatted(bytes, services.settings().maxMessageBytes()));
         }
         return due;
+    }
+
+    private static long bodyBytes(List<RocketMessage> messages) {
+        long bytes = 0;
+        for (RocketMessage message : messages) {
+            bytes += message.body().length;
+        }
+        return bytes;
     }
 
     private static void checkProperties(Map<String, String> properties) {
@@ -207,10 +206,9 @@ public final class Sender {
         }
     }
 
-    private int anyQueue(Topic topic, RocketMessage message) {
+    private int anyQueue(int queues, RocketMessage message) {
         String group = message.properties().get(Properties.SHARDING_KEY);
-        return Math.floorMod(
-                group == null ? nextQueue++ : group.hashCode(), topic.partitionCount());
+        return Math.floorMod(group == null ? nextQueue++ : group.hashCode(), queues);
     }
 
     private final class Send implements Partition.AppendCallback {
@@ -219,6 +217,8 @@ public final class Sender {
         private final long dueMillis;
         private final Outcome outcome;
         private final int count;
+        private final long bytes;
+        private final long startNanos = services.clock().nanoTime();
         private List<RocketMessage> messages;
         private int queueId;
         private boolean waitedForTopic;
@@ -237,6 +237,7 @@ public final class Sender {
             this.queueId = queueId;
             this.messages = messages;
             this.count = messages.size();
+            this.bytes = bodyBytes(messages);
             this.dueMillis = dueMillis;
             this.outcome = outcome;
         }
@@ -254,8 +255,12 @@ public final class Sender {
                 waitFor(services.catalog().createAutomatically(caller, name));
                 return;
             }
-            queueId = queueId < 0 ? anyQueue(topic, messages.getFirst()) : queueId;
-            Catalog.checkQueue(topic, queueId);
+            TopicSettings settings = services.catalog().settings(topic);
+            int writable = settings.writeQueues(topic);
+            queueId = queueId < 0 ? anyQueue(writable, messages.getFirst()) : queueId;
+            // As in RocketMQ, a producer with an old route may use a queue that is still read.
+            Catalog.checkQueue(topic, queueId, Math.max(writable, settings.readQueues(topic)));
+
             if (!waitedForTopic && topic.partition(queueId) == null) {
                 waitFor(topic.opened());
                 return;
@@ -402,7 +407,7 @@ public final class Sender {
             if (sent == null) {
                 outcome.refused(refusal);
             } else {
-                services.traffic().publishes().add(count);
+                services.statistics().sent(sent.topic(), count, bytes, startNanos);
                 outcome.sent(sent);
             }
         }

@@ -13,6 +13,7 @@ import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.runtime.Clock;
 
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /** What the connections of remoting and gRPC share, for one run of the plugin. Any thread. */
 public record Services(
@@ -27,6 +28,8 @@ public record Services(
         HalfMessages halfMessages,
         GrpcMembers grpcMembers,
         Traffic traffic,
+        Statistics statistics,
+        Warnings warnings,
         Registration topicWatch)
         implements Registration {
     /** Makes them, and begins to read what earlier runs have left. */
@@ -45,6 +48,9 @@ public record Services(
                 context.broker()
                         .topics()
                         .onChange(context.scheduler()::execute, new Deletions(catalog, offsets));
+        var warnings = new Warnings();
+        context.scheduler().repeat(warnings::reset, TimeUnit.HOURS.toNanos(1));
+        Traffic traffic = Traffic.in(context.metrics());
         return new Services(
                 context,
                 settings,
@@ -56,7 +62,9 @@ public record Services(
                 new Delays(context.broker(), settings, catalog),
                 halfMessages,
                 new GrpcMembers(),
-                Traffic.in(context.metrics()),
+                traffic,
+                new Statistics(context.broker(), context.clock(), traffic),
+                warnings,
                 watch);
     }
 

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.protocol.rocketmq.codec.Fields;
 import io.mortise.protocol.rocketmq.codec.Json;
 import io.mortise.protocol.rocketmq.codec.JsonReader;
+import io.mortise.spi.broker.Topic;
 
 import java.util.List;
 
@@ -16,22 +17,50 @@ import java.util.List;
  * @param permission the sum of {@link #READABLE} and {@link #WRITABLE}
  * @param messageType one of {@link #MESSAGE_TYPES}
  * @param order shown to tools; every queue is in order
+ * @param readLimit how many of the topic's partitions consumers are assigned; 0 for all
+ * @param writeLimit how many of them producers are offered; 0 for all
  */
-public record TopicSettings(int permission, String messageType, boolean order) {
+public record TopicSettings(
+        int permission, String messageType, boolean order, int readLimit, int writeLimit) {
     public static final int READABLE = 4;
     public static final int WRITABLE = 2;
     public static final List<String> MESSAGE_TYPES =
             List.of("UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "MIXED");
     public static final TopicSettings DEFAULT =
-            new TopicSettings(READABLE | WRITABLE, "UNSPECIFIED", false);
+            new TopicSettings(READABLE | WRITABLE, "UNSPECIFIED", false, 0, 0);
+
+    /** Returns RocketMQ's {@code readQueueNums}. */
+    public int readQueues(Topic topic) {
+        return readLimit == 0 ? topic.partitionCount() : readLimit;
+    }
+
+    /** Returns RocketMQ's {@code writeQueueNums}. */
+    public int writeQueues(Topic topic) {
+        return writeLimit == 0 ? topic.partitionCount() : writeLimit;
+    }
 
     static TopicSettings parse(String text) {
         Fields fields = JsonReader.object(text.getBytes(UTF_8));
         return new TopicSettings(
-                fields.integer("perm"), fields.text("type"), fields.flag("order", false));
+                fields.integer("perm"),
+                fields.text("type"),
+                fields.flag("order", false),
+                fields.integer("read", 0),
+                fields.integer("write", 0));
     }
 
     String text() {
-        return Json.text(Json.object("perm", permission, "type", messageType, "order", order));
+        return Json.text(
+                Json.object(
+                        "perm",
+                        permission,
+                        "type",
+                        messageType,
+                        "order",
+                        order,
+                        "read",
+                        readLimit,
+                        "write",
+                        writeLimit));
     }
 }

@@ -17,13 +17,10 @@ import io.mortise.protocol.rocketmq.grpc.wire.StackTraces;
 import io.mortise.protocol.rocketmq.grpc.wire.Status;
 import io.mortise.protocol.rocketmq.mapping.Names;
 import io.mortise.protocol.rocketmq.pop.Poll;
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /** What every client asks: routes, its settings, and that it is there. */
@@ -39,66 +36,57 @@ record ClientMethods(Services services, Lookups lookups) {
 
     void queryRoute(Request request) {
         var query = Requests.QueryRoute.read(request.bytes());
+        Route route = route(request, query.topic(), query.endpoints());
         request.answer(
-                topic(request, query.topic(), query.endpoints())
-                        .thenApply(
-                                topic ->
-                                        Responses.route(
-                                                IntStream.range(0, topic.partitionCount())
-                                                        .mapToObj(
-                                                                id ->
-                                                                        queue(
-                                                                                query.topic(),
-                                                                                topic,
-                                                                                id,
-                                                                                query.endpoints()))
-                                                        .toList())));
+                Responses.route(
+                        IntStream.range(0, Math.max(route.readQueues, route.writeQueues))
+                                .mapToObj(id -> queue(query.topic(), route, id, query.endpoints()))
+                                .toList()));
     }
 
     /** Every consumer takes from all queues, in FIFO groups too: the broker keeps the order. */
     void queryAssignment(Request request) {
         var query = Requests.QueryAssignment.read(request.bytes());
         lookups.group(request, query.group());
-        request.answer(
-                topic(request, query.topic(), query.endpoints())
-                        .thenApply(
-                                topic ->
-                                        Responses.assignment(
-                                                queue(
-                                                        query.topic(),
-                                                        topic,
-                                                        -1,
-                                                        query.endpoints()))));
+        Route route = route(request, query.topic(), query.endpoints());
+        request.answer(Responses.assignment(queue(query.topic(), route, -1, query.endpoints())));
     }
 
-    /** These clients send nothing without a route, so it is here that a topic is created. */
-    private CompletionStage<Topic> topic(Request request, Resource resource, Endpoints endpoints) {
+    private record Route(TopicSettings settings, int readQueues, int writeQueues) {}
+
+    /**
+     * These clients do not start without a route, so a topic that a send would create has one. The
+     * request does not create it: it may come from a consumer of a deleted topic.
+     */
+    private Route route(Request request, Resource resource, Endpoints endpoints) {
         StatusException.require(
                 !endpoints.isEmpty(), Code.ILLEGAL_ACCESS_POINT, "the request names no endpoints");
         String name = resource.fullName();
         Topic topic = services.catalog().find(request.caller(), Operation.DESCRIBE, name);
+        if (!resource.namespace().isEmpty()) {
+            services.warnings().namespaceUsed(name);
+        }
         if (topic != null) {
-            return CompletableFuture.completedFuture(topic);
+            TopicSettings settings = services.catalog().settings(topic);
+            return new Route(settings, settings.readQueues(topic), settings.writeQueues(topic));
         }
-        String group = Names.groupOf(name);
-        if (group != null) {
-            services.groups().admit(request.caller(), group);
-        }
-        try {
-            return services.catalog().createAutomatically(request.caller(), name);
-        } catch (RefusedException mayNot) {
+        if (!services.catalog().mayCreateAutomatically(request.caller(), name)) {
             throw Catalog.unknown(name);
         }
+        request.session().routedInAdvance();
+        int queues =
+                Names.groupOf(name) == null ? services.broker().topics().defaultPartitions() : 1;
+        return new Route(TopicSettings.DEFAULT, queues, queues);
     }
 
     /** The broker is where the client found it, behind whatever proxies and mapped ports. */
-    private Responses.RoutedQueue queue(Resource name, Topic topic, int id, Endpoints endpoints) {
-        TopicSettings settings = services.catalog().settings(topic);
+    private Responses.RoutedQueue queue(Resource name, Route route, int id, Endpoints endpoints) {
+        TopicSettings settings = route.settings;
         return new Responses.RoutedQueue(
                 name,
                 id,
-                (settings.permission() & TopicSettings.READABLE) != 0,
-                (settings.permission() & TopicSettings.WRITABLE) != 0,
+                (settings.permission() & TopicSettings.READABLE) != 0 && id < route.readQueues,
+                (settings.permission() & TopicSettings.WRITABLE) != 0 && id < route.writeQueues,
                 services.settings().brokerName(),
                 endpoints,
                 GrpcMapping.acceptedTypes(settings));

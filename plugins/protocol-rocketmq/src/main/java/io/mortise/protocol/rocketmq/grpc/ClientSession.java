@@ -54,6 +54,7 @@ final class ClientSession implements HalfMessages.Checker {
     private @Nullable GrpcMember member;
     private Registration consuming = () -> {};
     private volatile long seenNanos;
+    private boolean routed;
 
     /** Of the last command that asked for them, and its number. */
     private CompletableFuture<String> stackTraces = CompletableFuture.completedFuture("");
@@ -90,6 +91,16 @@ final class ClientSession implements HalfMessages.Checker {
     /** What it last said of itself. */
     @Nullable Settings settings() {
         return member == null ? null : member.settings();
+    }
+
+    /** Notes that the client got a route for a topic that does not exist yet. */
+    void routedInAdvance() {
+        routed = true;
+    }
+
+    /** Returns true if the client may have such a route, also from an earlier connection. */
+    boolean expectsTopics() {
+        return routed || member != null;
     }
 
     void seen(long nanos) {

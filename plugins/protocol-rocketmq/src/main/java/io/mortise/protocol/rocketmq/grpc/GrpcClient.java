@@ -73,6 +73,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
     private final Connection connection;
     private final Login login;
     private final Sender sender;
+    private final long openedNanos;
     private final Map<SessionKey, ClientSession> sessions = new HashMap<>();
     private final ScheduledFuture<?> sweeps;
     private @Nullable GrpcConnection grpc;
@@ -81,13 +82,14 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
     GrpcClient(Services services, Methods methods, Connection connection) {
         this.services = services;
         this.methods = methods;
+        this.openedNanos = services.clock().nanoTime();
         this.connection = connection;
         this.login = new Login(services.broker().security(), connection);
         this.sender = new Sender(services, loop(), () -> {}); // send() bounds what waits
         this.sweeps =
                 loop().scheduleWithFixedDelay(
-                                this::endSilent,
-                                SILENCE_SECONDS,
+                                this::sweep,
+                                SILENCE_SECONDS / 8,
                                 SILENCE_SECONDS / 8,
                                 TimeUnit.SECONDS);
     }
@@ -285,15 +287,18 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         session.end();
     }
 
-    private void endSilent() {
+    /** Ends the sessions of silent clients, and renews the leases of the others. */
+    private void sweep() {
         long now = services.clock().nanoTime();
         for (ClientSession each : List.copyOf(sessions.values())) {
             if (now - each.seenNanos() > TimeUnit.SECONDS.toNanos(SILENCE_SECONDS)) {
                 each.endTelemetry();
                 end(each);
+            } else {
+                each.holder().renewAll();
             }
         }
-        if (sessions.isEmpty()) {
+        if (sessions.isEmpty() && now - openedNanos >= TimeUnit.SECONDS.toNanos(SILENCE_SECONDS)) {
             goAway();
         }
     }

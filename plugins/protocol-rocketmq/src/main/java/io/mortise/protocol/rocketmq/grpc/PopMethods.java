@@ -4,6 +4,7 @@ package io.mortise.protocol.rocketmq.grpc;
 
 import static io.mortise.protocol.rocketmq.grpc.StatusException.require;
 
+import io.mortise.protocol.rocketmq.core.Catalog;
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.grpc.wire.Code;
@@ -18,17 +19,20 @@ import io.mortise.protocol.rocketmq.pop.Receipt;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** What push consumers and simple consumers ask. */
 record PopMethods(Services services, Lookups lookups, PopQueues pop) {
     static final Status NO_MESSAGE = new Status(Code.MESSAGE_NOT_FOUND, "no new message");
 
+    private static final long TOPIC_CHECK_MILLIS = 200;
     private static final Status STALE =
             new Status(
                     Code.INVALID_RECEIPT_HANDLE,
@@ -37,9 +41,22 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
 
     void receive(Request request) {
         var receive = Requests.ReceiveMessage.read(request.bytes());
+        receive(request, receive, Lookups.waitMillis(request, receive.pollMillis()));
+    }
+
+    private void receive(Request request, Requests.ReceiveMessage receive, long waitMillis) {
         GroupId group = lookups.group(request, receive.group());
         services.groups().requireConsuming(group);
-        Topic topic = lookups.readable(request, receive.topic());
+        String name = receive.topic().fullName();
+        Topic topic = services.catalog().find(request.caller(), Operation.READ, name);
+        if (topic == null) {
+            if (!request.session().expectsTopics()
+                    || !services.catalog().mayCreateAutomatically(request.caller(), name)) {
+                throw Catalog.unknown(name);
+            }
+            awaitTopic(request, receive, waitMillis);
+            return;
+        }
         require(receive.batchSize() > 0, Code.BAD_REQUEST, "batch_size is at least 1");
         if (!receive.autoRenew()) {
             checkInvisible(receive.invisibleMillis(), 1);
@@ -49,7 +66,7 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
                         request.loop(),
                         lookups.filter(receive.filter()),
                         receive.batchSize(),
-                        Lookups.waitMillis(request, receive.pollMillis()),
+                        waitMillis,
                         (messages, refusal) ->
                                 answer(request, receive.topic(), topic, messages, refusal));
         if (receive.autoRenew()) {
@@ -59,6 +76,26 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
         }
         request.call().onEnd(poll::cancel);
         pop.poll(group, topic, false, poll);
+    }
+
+    /** To a consumer, a topic that the first send will create is an empty topic. */
+    private void awaitTopic(Request request, Requests.ReceiveMessage receive, long waitMillis) {
+        Runnable retry =
+                () -> {
+                    if (request.call().ended()) {
+                        return;
+                    }
+                    try {
+                        require(
+                                waitMillis > TOPIC_CHECK_MILLIS,
+                                NO_MESSAGE.code(),
+                                NO_MESSAGE.message());
+                        receive(request, receive, waitMillis - TOPIC_CHECK_MILLIS);
+                    } catch (RuntimeException failure) {
+                        request.answer(StatusException.statusOf(failure));
+                    }
+                };
+        var _ = request.loop().schedule(retry, TOPIC_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void answer(
@@ -107,7 +144,8 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
             results.add(
                     receipt == null
                             ? CompletableFuture.completedFuture(false)
-                            : pop.acknowledge(group, topic, receipt).toCompletableFuture());
+                            : pop.acknowledge(group, topic, receipt, request.loop())
+                                    .toCompletableFuture());
         }
         request.answer(
                 CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
@@ -134,7 +172,8 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
                                 group,
                                 topic,
                                 receipt(change.receiptHandle()),
-                                change.invisibleMillis())
+                                change.invisibleMillis(),
+                                request.loop())
                         .thenApply(
                                 renewed ->
                                         renewed == null
@@ -151,7 +190,7 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
         GroupId group = lookups.group(request, forward.group());
         Topic topic = lookups.readable(request, forward.topic());
         request.answer(
-                pop.reject(group, topic, receipt(forward.receiptHandle()))
+                pop.reject(group, topic, receipt(forward.receiptHandle()), request.loop())
                         .thenApply(_ -> Responses.status(Status.OK)));
     }
 

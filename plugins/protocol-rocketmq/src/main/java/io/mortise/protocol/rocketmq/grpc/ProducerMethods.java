@@ -47,7 +47,8 @@ record ProducerMethods(Services services) {
         int queueId =
                 type == MessageType.FIFO
                                 || topic == null
-                                || first.queueId() >= topic.partitionCount()
+                                || first.queueId()
+                                        >= services.catalog().settings(topic).writeQueues(topic)
                         ? Sender.ANY_QUEUE
                         : first.queueId();
         List<String> ids = messages.stream().map(Message::id).toList();

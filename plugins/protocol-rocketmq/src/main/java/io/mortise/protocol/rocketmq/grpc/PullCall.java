@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.grpc;
 
+import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.grpc.wire.Requests;
 import io.mortise.protocol.rocketmq.grpc.wire.Responses;
@@ -83,7 +84,8 @@ final class PullCall implements Records.Visitor {
             request.call()
                     .send(Responses.status(found.isEmpty() ? PopMethods.NO_MESSAGE : Status.OK));
             found.forEach(request.call()::send);
-            services.traffic().deliveries().add(found.size());
+            var group = new GroupId(request.caller().tenant(), pull.group().fullName());
+            services.statistics().delivered(group, partition.topic(), found.size(), bytes);
             request.answer(Responses.nextOffset(offset));
         } else if (offset < partition.lastStableOffset()) {
             reading = true;

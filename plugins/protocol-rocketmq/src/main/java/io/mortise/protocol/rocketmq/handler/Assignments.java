@@ -90,10 +90,8 @@ final class Assignments implements Registration {
         } else if (pops) {
             ids = IntStream.of(-1);
         } else {
-            ids =
-                    broadcasting
-                            ? IntStream.range(0, topic.partitionCount())
-                            : share(group, body, topic.partitionCount());
+            int queues = services.catalog().settings(topic).readQueues(topic);
+            ids = broadcasting ? IntStream.range(0, queues) : share(group, body, queues);
         }
         request.replyJson(
                 Map.of(

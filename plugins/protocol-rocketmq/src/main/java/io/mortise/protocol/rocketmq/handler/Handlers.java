@@ -137,6 +137,7 @@ public final class Handlers implements Handler, Registration {
         add(RequestCode.GET_CONSUMER_RUNNING_INFO, clients::runningInfo);
         add(RequestCode.CONSUME_MESSAGE_DIRECTLY, clients::consumeDirectly);
         add(RequestCode.GET_BROKER_RUNTIME_INFO, broker::runtime);
+        add(RequestCode.VIEW_BROKER_STATS_DATA, broker::rates);
         add(RequestCode.GET_BROKER_CONFIG, broker::config);
     }
 
@@ -176,7 +177,7 @@ public final class Handlers implements Handler, Registration {
                             + " 'mortise topic'";
             case 205, 327, 353 ->
                     "set the topic's perm, the group's consumeEnable, or a rule of 'mortise acl'";
-            case 43, 303, 308, 315, 317 ->
+            case 43, 303, 308, 317 ->
                     "consumerProgress, topicStatus and its metrics have the figures";
             case 200_052, 200_054, 200_055, 200_056 ->
                     "it needs no proxy; 5.x clients connect to its listener rocketmq-grpc";

@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** Clients come, stay and go; consumers find each other, and lock queues. */
@@ -90,8 +91,23 @@ final class Heartbeats {
             } catch (RefusedException | Rejection refused) {
                 joined.add(CompletableFuture.failedFuture(refused));
             }
+            warnIfRefused(consumer.text("groupName"), joined.getLast());
         }
         request.after(Remoting.all(joined), _ -> request.reply());
+    }
+
+    private void warnIfRefused(String group, CompletionStage<?> joined) {
+        joined.whenComplete(
+                (_, failure) -> {
+                    if (failure != null) {
+                        Throwable cause =
+                                failure instanceof CompletionException
+                                        ? failure.getCause()
+                                        : failure;
+                        services.warnings()
+                                .consumerRefused(group, String.valueOf(cause.getMessage()));
+                    }
+                });
     }
 
     /** Of a client or a producer group, which is kept while the client is there. */

@@ -65,19 +65,21 @@ final class NameServer implements Registration {
         }
         Topic topic = services.catalog().find(request.caller().tenant(), name);
         if (topic != null) {
+            TopicSettings settings = services.catalog().settings(topic);
             route(
                     request,
-                    topic.partitionCount(),
-                    topic.partitionCount(),
-                    services.catalog().settings(topic).permission());
+                    settings.readQueues(topic),
+                    settings.writeQueues(topic),
+                    settings.permission());
         } else if (name.equals(TEMPLATE_TOPIC) && services.settings().autoCreateTopics()) {
             int queues = services.broker().topics().defaultPartitions();
             route(request, queues, queues, both | INHERITABLE);
         } else if (name.startsWith(Names.RETRY)
                 || name.equals(replyTopic(services.settings()))
+                || name.equals(services.settings().brokerName())
                 || name.equals(services.settings().clusterName())) {
             // A consumer asks for its retry topic before the heartbeat that creates it, and then
-            // not for 30 seconds. Tools find a cluster's brokers by its name.
+            // not for 30 seconds. Tools find brokers by their own or their cluster's name.
             route(request, 1, 1, both);
         } else {
             throw new Rejection(
@@ -160,6 +162,7 @@ final class NameServer implements Registration {
                         "topicList",
                         List.of(
                                 TEMPLATE_TOPIC,
+                                services.settings().brokerName(),
                                 services.settings().clusterName(),
                                 replyTopic(services.settings()),
                                 "RMQ_SYS_TRACE_TOPIC")));

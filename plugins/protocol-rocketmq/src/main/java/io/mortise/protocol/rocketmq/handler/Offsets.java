@@ -64,19 +64,32 @@ final class Offsets {
             throw new Rejection(
                     ResponseCode.QUERY_NOT_FOUND, "the group has no offset in this queue");
         }
+        warnIfPopped(request, group, partition);
         request.reply("offset", Math.max(0, offset));
+    }
+
+    private void warnIfPopped(Request request, GroupId group, Partition partition) {
+        remoting.pop()
+                .standings(group, partition.topic(), request.connection().loop())
+                .thenAccept(
+                        all -> {
+                            if (all.get(partition.index()).acknowledgedBeyond() > 0) {
+                                services.warnings().pullsAfterPop(group, partition.topic());
+                            }
+                        });
     }
 
     private boolean beginsAtZero(Request request, GroupId group, Partition partition) {
         Member member = remoting.clients().consumer(group, request.connection());
-        boolean byTime =
-                member != null
-                        && member.data()
-                                .text("consumeFromWhere", "")
-                                .equals("CONSUME_FROM_TIMESTAMP");
-        return !byTime
-                && request.fields().flag("setZeroIfNotFound", true)
-                && Groups.young(partition);
+        String from = member == null ? "" : member.data().text("consumeFromWhere", "");
+        if (!request.fields().flag("setZeroIfNotFound", true)) {
+            return false;
+        }
+        boolean zero = !from.equals("CONSUME_FROM_TIMESTAMP") && Groups.young(partition);
+        if (!zero && !from.equals("CONSUME_FROM_FIRST_OFFSET")) {
+            services.warnings().backlogSkipped(group, partition);
+        }
+        return zero;
     }
 
     void commit(Request request) {

@@ -51,14 +51,7 @@ final class Pops {
     void pop(Request request) {
         Fields fields = request.fields();
         GroupId group = group(request, fields.text("consumerGroup"));
-        if (!services.groups().requireConsuming(group).consumeMessageOrderly()
-                && fields.flag("order", false)) {
-            throw new Rejection(
-                    ResponseCode.INVALID_PARAMETER,
-                    "to pop in order, set consumeMessageOrderly on group '"
-                            + group.name()
-                            + "' (updateSubGroup -o true)");
-        }
+        services.groups().requireConsuming(group);
         Topic topic = topic(request, fields.text("topic"));
         long invisibleMillis = invisibleMillis(fields, 1);
         boolean earliest = fields.integer("initMode", -1) == FROM_MIN;
@@ -77,7 +70,11 @@ final class Pops {
                         waiting);
         waiting.open = request.connection().whileOpen(poll::giveUp);
         request.forgetCommand();
-        queues.poll(group, topic, earliest, poll.invisibleFor(invisibleMillis));
+        queues.poll(
+                group,
+                topic,
+                earliest,
+                poll.invisibleFor(invisibleMillis).inOrder(fields.flag("order", false)));
     }
 
     private Filter filter(Fields fields) {
@@ -158,7 +155,8 @@ final class Pops {
                 queues.acknowledge(
                         group(request, fields.text("consumerGroup")),
                         topic(request, fields.text("topic")),
-                        receipt(fields)),
+                        receipt(fields),
+                        request.connection().loop()),
                 done -> {
                     if (!done) {
                         throw stale();
@@ -190,7 +188,8 @@ final class Pops {
                                                             entry.integer("q"),
                                                             entry.number("so") + bit,
                                                             entry.number("pt"),
-                                                            entry.number("it")))));
+                                                            entry.number("it")),
+                                                    request.connection().loop())));
         }
         request.after(Remoting.all(all), _ -> request.reply());
     }
@@ -210,7 +209,8 @@ final class Pops {
                         group(request, fields.text("consumerGroup")),
                         topic(request, fields.text("topic")),
                         receipt(fields),
-                        invisibleMillis(fields, 0)),
+                        invisibleMillis(fields, 0),
+                        request.connection().loop()),
                 renewed -> {
                     if (renewed == null) {
                         throw stale();

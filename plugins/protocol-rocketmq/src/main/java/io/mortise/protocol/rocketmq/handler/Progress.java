@@ -11,6 +11,7 @@ import io.mortise.protocol.rocketmq.core.Catalog;
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.GroupOffsets;
 import io.mortise.protocol.rocketmq.core.Groups;
+import io.mortise.protocol.rocketmq.core.Meter;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.mapping.Names;
 import io.mortise.protocol.rocketmq.pop.PopQueues.Standing;
@@ -112,7 +113,14 @@ final class Progress {
                                     .thenCompose(
                                             all -> addRows(request, name, partitions, all, table)));
                 });
-        request.after(Remoting.all(rows), _ -> request.replyJson(Map.of("offsetTable", table)));
+        double rate =
+                topics.values().stream()
+                        .map(topic -> services.statistics().deliveries(group.name(), topic))
+                        .mapToDouble(meter -> meter.over(Meter.MINUTE).messageRate())
+                        .sum();
+        request.after(
+                Remoting.all(rows),
+                _ -> request.replyJson(Map.of("offsetTable", table, "consumeTps", rate)));
     }
 
     private CompletionStage<?> addRows(

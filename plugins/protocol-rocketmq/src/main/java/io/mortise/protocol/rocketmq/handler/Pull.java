@@ -133,7 +133,7 @@ final class Pull implements Records.Visitor {
         if (refusal != null) {
             unreadable(refusal);
         } else if (count > 0) {
-            remoting.services().traffic().deliveries().add(count);
+
             answer(ResponseCode.SUCCESS, "FOUND");
         } else if (!moved
                 || (++emptyReads >= MAX_EMPTY_READS && offset < partition.lastStableOffset())) {
@@ -217,6 +217,9 @@ final class Pull implements Records.Visitor {
     }
 
     private void answer(int code, String status) {
+        remoting.services()
+                .statistics()
+                .delivered(wanted.group(), partition.topic(), count, body.readableBytes());
         end();
         request.answer(
                 code,

@@ -54,6 +54,7 @@ final class Pulls {
                 (flags & HAS_SUBSCRIPTION) == 0
                         ? subscribed(fields, group, member)
                         : brought(request, partition);
+        services.warnings().checkFilter(group, filter);
         // A full heap must not fail the pull. The client also commits by requests of their own.
         if ((flags & COMMITS) != 0
                 && remoting.services().offsets().hasRoom(group, partition.topic())) {

@@ -13,6 +13,7 @@ import io.mortise.protocol.rocketmq.mapping.Names;
 import io.mortise.protocol.rocketmq.mapping.RocketMessage;
 import io.mortise.protocol.rocketmq.session.Request;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Topic;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,12 @@ final class Retries {
                             .putIfAbsent(
                                     Properties.UNIQUE_KEY,
                                     id); // of another protocol: it keeps the id it had
+                    Topic original =
+                            origin.isEmpty()
+                                    ? null
+                                    : services.catalog().find(group.tenant(), origin);
+                    services.statistics()
+                            .sentBack(group, original == null ? found.topic() : original);
                     int times = message.reconsumeTimes();
                     if (level < 0 || times >= most) {
                         forward(request, Names.DEAD_LETTERS + group.name(), message, 0);

@@ -85,10 +85,11 @@ final class Sends {
 
     private RocketMessage message(Request request, SendFields names) {
         Fields fields = request.fields();
+        int systemFlag = fields.integer(names.systemFlag(), 0);
         byte[] body =
                 Bodies.plain(
                         request.command().body(),
-                        fields.integer(names.systemFlag(), 0),
+                        systemFlag,
                         services.settings().maxMessageBytes(),
                         services.records());
         return new RocketMessage(
@@ -97,7 +98,8 @@ final class Sends {
                 fields.integer(names.flag(), 0),
                 fields.number(names.bornMillis(), 0),
                 request.connection().connection().remote(),
-                fields.integer(names.reconsumeTimes(), 0));
+                fields.integer(names.reconsumeTimes(), 0),
+                Bodies.compressed(request.command().body(), systemFlag, body.length));
     }
 
     /** A producer's first heartbeat may be 30 seconds away, and the first check sooner. */

@@ -8,6 +8,7 @@ import io.mortise.protocol.rocketmq.codec.Fields;
 import io.mortise.protocol.rocketmq.codec.Json;
 import io.mortise.protocol.rocketmq.core.Caller;
 import io.mortise.protocol.rocketmq.core.Catalog;
+import io.mortise.protocol.rocketmq.core.Meter;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.core.TopicSettings;
 import io.mortise.protocol.rocketmq.session.Request;
@@ -74,12 +75,14 @@ final class TopicAdministration {
 
     private CompletionStage<?> update(
             Request request, String name, Fields config, Fields attributes) {
-        int queues = config.integer("writeQueueNums");
+        int read = config.integer("readQueueNums");
+        int write = config.integer("writeQueueNums");
+        int queues = Math.max(read, write);
         int permission = config.integer("perm");
-        if (queues < 1 || queues != config.integer("readQueueNums")) {
+        if (read < 1 || write < 1) {
             throw invalid(
-                    "readQueueNums and writeQueueNums must be one number from 1 on: the topic's"
-                            + " partitions");
+                    "readQueueNums and writeQueueNums are at least 1; perm forbids reading or"
+                            + " writing");
         } else if ((permission & ~7) != 0) {
             throw invalid("perm is 2 (write), 4 (read), 6 (both) or 0, not " + permission);
         } else if (name.equals(NameServer.TEMPLATE_TOPIC)) {
@@ -102,25 +105,34 @@ final class TopicAdministration {
                         sized = resize(catalog.require(caller, Operation.ALTER, name), queues);
                     }
                     return sized.thenCompose(
-                            topic ->
-                                    catalog.configure(
-                                            topic,
-                                            new TopicSettings(
-                                                    permission & TopicSettings.DEFAULT.permission(),
-                                                    type == null
-                                                            ? catalog.settings(topic).messageType()
-                                                            : type,
-                                                    order)));
+                            topic -> configure(topic, permission, type, order, read, write));
                 });
     }
 
-    private CompletionStage<Topic> resize(Topic topic, int queues) {
-        if (queues < topic.partitionCount()) {
-            throw invalid(
-                    "topic '%s' has %d queues, and Mortise takes none away"
-                            .formatted(topic.name(), topic.partitionCount()));
+    private CompletionStage<Void> configure(
+            Topic topic,
+            int permission,
+            @Nullable String type,
+            boolean order,
+            int read,
+            int write) {
+        int partitions = topic.partitionCount();
+        if (read < partitions) {
+            services.warnings().partitionsHidden(topic, read);
         }
-        return queues == topic.partitionCount()
+        return catalog.configure(
+                topic,
+                new TopicSettings(
+                        permission & TopicSettings.DEFAULT.permission(),
+                        type == null ? catalog.settings(topic).messageType() : type,
+                        order,
+                        read < partitions ? read : 0,
+                        write < partitions ? write : 0));
+    }
+
+    /** Partitions are never removed: fewer queues only hide some from RocketMQ's routes. */
+    private CompletionStage<Topic> resize(Topic topic, int queues) {
+        return queues <= topic.partitionCount()
                 ? completedFuture(topic)
                 : services.broker()
                         .topics()
@@ -198,9 +210,9 @@ final class TopicAdministration {
                 "topicName",
                 name,
                 "readQueueNums",
-                topic.partitionCount(),
+                settings.readQueues(topic),
                 "writeQueueNums",
-                topic.partitionCount(),
+                settings.writeQueues(topic),
                 "perm",
                 settings.permission(),
                 "order",
@@ -229,6 +241,11 @@ final class TopicAdministration {
                             "lastUpdateTimestamp",
                             Math.max(0, partition.maxTimestampMillis())));
         }
-        request.replyJson(Map.of("offsetTable", table));
+        request.replyJson(
+                Map.of(
+                        "offsetTable",
+                        table,
+                        "topicPutTps",
+                        services.statistics().sends(topic).over(Meter.MINUTE).messageRate()));
     }
 }

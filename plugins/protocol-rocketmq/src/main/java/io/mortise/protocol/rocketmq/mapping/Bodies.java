@@ -25,6 +25,9 @@ public final class Bodies {
     private static final int ZSTD = 2;
     private static final int ZLIB = 3;
 
+    /** Larger bodies are stored without their compressed form, which could double the record. */
+    private static final int MAX_KEPT_BYTES = 8 << 20;
+
     /** Size, magic number, checksum, flag, length of the body. */
     private static final int BATCH_ENTRY_BYTES = 5 * Integer.BYTES;
 
@@ -55,6 +58,27 @@ public final class Bodies {
                             + " bytes then (maxMessageSize)");
         }
         return plain;
+    }
+
+    /**
+     * Returns the value of {@link RocketMessage#compressed} for the body of a send. A body that
+     * compression has made much larger is not kept, because limits count uncompressed bytes.
+     */
+    public static byte @Nullable [] compressed(byte[] body, int systemFlag, int plainBytes) {
+        if ((systemFlag & COMPRESSED) == 0
+                || plainBytes > MAX_KEPT_BYTES
+                || body.length > plainBytes + plainBytes / 100 + 64) {
+            return null;
+        }
+        return ByteBuffer.allocate(1 + body.length)
+                .put((byte) (systemFlag >> 8 & 7))
+                .put(body)
+                .array();
+    }
+
+    /** Returns the bits of the system flag that announce a compression type. */
+    static int systemFlag(byte type) {
+        return COMPRESSED | type << 8;
     }
 
     private static byte @Nullable [] inflate(byte[] body, int maxBytes) {

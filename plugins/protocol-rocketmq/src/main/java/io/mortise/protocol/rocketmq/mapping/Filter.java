@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 /** What a subscription selects of a topic, by tags or by SQL92. Immutable. */
 public final class Filter {
     /** Selects every message. */
-    public static final Filter ALL = new Filter(_ -> true, List.of());
+    public static final Filter ALL = new Filter(_ -> true, List.of(), false);
 
     /** A text, which stays as it is, or one of RocketMQ's own operators with its text. */
     private static final Pattern TEXT_OR_OPERATOR =
@@ -39,7 +39,11 @@ public final class Filter {
      */
     private final List<byte[]> tagProperties;
 
-    private Filter(Predicate<Map<String, String>> condition, List<byte[]> tagProperties) {
+    private final boolean differs;
+
+    private Filter(
+            Predicate<Map<String, String>> condition, List<byte[]> tagProperties, boolean differs) {
+        this.differs = differs;
         this.condition = condition;
         this.tagProperties = tagProperties;
     }
@@ -71,10 +75,19 @@ public final class Filter {
                 properties -> tags.contains(properties.get(Properties.TAGS)),
                 tags.stream()
                         .map(it -> Properties.text(Map.of(Properties.TAGS, it)).getBytes(UTF_8))
-                        .toList());
+                        .toList(),
+                false);
     }
 
+    /**
+     * A filter in RocketMQ's dialect selects what it does there. Any other is tried as a selector
+     * of the kernel, which also has LIKE, arithmetic and quoted names.
+     */
     private static Filter sql(String expression, Records records) {
+        SqlParser.Parsed parsed = SqlParser.parse(expression);
+        if (parsed != null && (parsed.rest().isEmpty() || parsed.rest().startsWith("--"))) {
+            return new Filter(parsed.condition(), List.of(), false);
+        }
         try {
             Predicate<List<Header>> selector =
                     records.selector(
@@ -88,8 +101,12 @@ public final class Filter {
                                                                     : like(
                                                                             it.group(1),
                                                                             it.group(2)))));
-            return new Filter(properties -> selector.test(headers(properties)), List.of());
+            return new Filter(
+                    properties -> selector.test(headers(properties)), List.of(), parsed != null);
         } catch (IllegalArgumentException wrong) {
+            if (parsed != null) {
+                return new Filter(parsed.condition(), List.of(), false);
+            }
             throw new RefusedException(
                     Reason.INVALID_REQUEST, "SQL92 expression: " + wrong.getMessage());
         }
@@ -105,6 +122,11 @@ public final class Filter {
         List<Header> headers = new ArrayList<>(properties.size());
         properties.forEach((name, value) -> headers.add(new Header(name, value.getBytes(UTF_8))));
         return headers;
+    }
+
+    /** Returns true if RocketMQ would accept this filter too, but evaluate only its beginning. */
+    public boolean differsFromRocketMq() {
+        return differs;
     }
 
     /** Whether it selects a message of the log, of any protocol. */

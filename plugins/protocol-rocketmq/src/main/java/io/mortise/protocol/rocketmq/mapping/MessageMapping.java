@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Messages to records and back. Properties are headers for the readers of other protocols; for
@@ -32,6 +33,9 @@ import java.util.Objects;
 public final class MessageMapping {
     /** Of the reserved header. */
     static final char LETTER = 'm';
+
+    /** Of the reserved header that holds {@link RocketMessage#compressed}. */
+    static final char COMPRESSED_LETTER = 'z';
 
     // Where its parts are. Behind the address come the port, four bytes, and the properties as
     // text.
@@ -43,10 +47,15 @@ public final class MessageMapping {
     static final int ADDRESS = 18;
 
     private static final String HEADER = HeaderNames.RESERVED_PREFIX + LETTER;
+    private static final String COMPRESSED_HEADER = HeaderNames.RESERVED_PREFIX + COMPRESSED_LETTER;
     private static final int COMMITTED = 8;
     private static final String ESCAPE = "user.";
     private static final String RECORD_KEY = "record-key";
     private static final InetSocketAddress NOWHERE = new InetSocketAddress(address(new byte[4]), 0);
+
+    /** Properties that RocketMQ's client sets for itself; they do not become headers. */
+    private static final Set<String> CLIENT_PROPERTIES =
+            Set.of("WAIT", "MIN_OFFSET", "MAX_OFFSET", "CONSUME_START_TIME");
 
     private MessageMapping() {}
 
@@ -63,8 +72,13 @@ public final class MessageMapping {
     public static List<Header> headers(RocketMessage message) {
         List<Header> headers = new ArrayList<>(message.properties().size() + 1);
         headers.add(new Header(HEADER, reserved(message)));
+        if (message.compressed() != null) {
+            headers.add(new Header(COMPRESSED_HEADER, message.compressed()));
+        }
         for (Map.Entry<String, String> each : message.properties().entrySet()) {
-            headers.add(new Header(headerName(each.getKey()), each.getValue().getBytes(UTF_8)));
+            if (!CLIENT_PROPERTIES.contains(each.getKey())) {
+                headers.add(new Header(headerName(each.getKey()), each.getValue().getBytes(UTF_8)));
+            }
         }
         return headers;
     }
@@ -115,7 +129,8 @@ public final class MessageMapping {
             return new RocketMessage(
                     foreignProperties(stored), body, 0, stored.timestampMillis(), NOWHERE, 0);
         }
-        return message(own, body);
+        ByteBuf compressed = stored.reserved(COMPRESSED_LETTER);
+        return message(own, body, compressed == null ? null : ByteBufUtil.getBytes(compressed));
     }
 
     /** A message for the kernel to hold. */
@@ -125,18 +140,21 @@ public final class MessageMapping {
 
     /** What was given to {@link #held}. */
     public static RocketMessage message(HeldMessage held) {
-        byte[] own =
-                held.headers().stream()
-                        .filter(it -> it.name().equals(HEADER))
-                        .findFirst()
-                        .orElseThrow()
-                        .value();
         return message(
-                Unpooled.wrappedBuffer(Objects.requireNonNull(own)),
-                Objects.requireNonNullElse(held.value(), new byte[0]));
+                Unpooled.wrappedBuffer(Objects.requireNonNull(header(held, HEADER))),
+                Objects.requireNonNullElse(held.value(), new byte[0]),
+                header(held, COMPRESSED_HEADER));
     }
 
-    private static RocketMessage message(ByteBuf own, byte[] body) {
+    private static byte @Nullable [] header(HeldMessage held, String name) {
+        return held.headers().stream()
+                .filter(it -> it.name().equals(name))
+                .findFirst()
+                .map(it -> it.value())
+                .orElse(null);
+    }
+
+    private static RocketMessage message(ByteBuf own, byte[] body, byte @Nullable [] compressed) {
         byte[] address = ByteBufUtil.getBytes(own, ADDRESS, own.getByte(ADDRESS_BYTES));
         var host = new InetSocketAddress(address(address), own.getInt(ADDRESS + address.length));
         return new RocketMessage(
@@ -145,7 +163,8 @@ public final class MessageMapping {
                 own.getInt(FLAG),
                 own.getLong(BORN_MILLIS),
                 host,
-                own.getInt(RECONSUME_TIMES));
+                own.getInt(RECONSUME_TIMES),
+                compressed);
     }
 
     /** The properties of {@link #message} alone. */

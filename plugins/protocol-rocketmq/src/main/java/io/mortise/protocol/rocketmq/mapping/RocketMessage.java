@@ -4,6 +4,8 @@ package io.mortise.protocol.rocketmq.mapping;
 
 import io.mortise.protocol.rocketmq.codec.Properties;
 
+import org.jspecify.annotations.Nullable;
+
 import java.net.InetSocketAddress;
 import java.util.Map;
 
@@ -16,6 +18,8 @@ import java.util.Map;
  * @param bornMillis when the producer made it, since 1970
  * @param bornHost the producer; resolved
  * @param reconsumeTimes how often a consumer has sent it back
+ * @param compressed one byte with RocketMQ's compression type, then the body as a remoting producer
+ *     compressed it; null if there is none
  */
 @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
 public record RocketMessage(
@@ -24,7 +28,19 @@ public record RocketMessage(
         int flag,
         long bornMillis,
         InetSocketAddress bornHost,
-        int reconsumeTimes) {
+        int reconsumeTimes,
+        byte @Nullable [] compressed) {
+    /** Creates a message that was not compressed. */
+    public RocketMessage(
+            Map<String, String> properties,
+            byte[] body,
+            int flag,
+            long bornMillis,
+            InetSocketAddress bornHost,
+            int reconsumeTimes) {
+        this(properties, body, flag, bornMillis, bornHost, reconsumeTimes, null);
+    }
+
     /** Whether it was sent as a half message. */
     public boolean transactional() {
         return Boolean.parseBoolean(properties.get(Properties.TRANSACTIONAL));
@@ -32,6 +48,6 @@ public record RocketMessage(
 
     /** The same, sent back so many times; the two share their properties. */
     public RocketMessage reconsumed(int times) {
-        return new RocketMessage(properties, body, flag, bornMillis, bornHost, times);
+        return new RocketMessage(properties, body, flag, bornMillis, bornHost, times, compressed);
     }
 }

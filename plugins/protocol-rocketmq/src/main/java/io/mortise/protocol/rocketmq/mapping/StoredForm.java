@@ -10,6 +10,8 @@ import io.mortise.spi.broker.Topic;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
+import org.jspecify.annotations.Nullable;
+
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -91,7 +93,8 @@ public final class StoredForm {
                 MessageIds.position(topic, partition, stored.offset()),
                 stored.timestampMillis(),
                 own == null ? MessageMapping.reservedOfForeign(stored) : own,
-                stored.payload());
+                stored.payload(),
+                own == null ? null : stored.reserved(MessageMapping.COMPRESSED_LETTER));
     }
 
     /**
@@ -113,7 +116,8 @@ public final class StoredForm {
                 position,
                 storeMillis,
                 Unpooled.wrappedBuffer(MessageMapping.reserved(message)),
-                Unpooled.wrappedBuffer(message.body()));
+                Unpooled.wrappedBuffer(message.body()),
+                message.compressed() == null ? null : Unpooled.wrappedBuffer(message.compressed()));
     }
 
     private void write(
@@ -123,10 +127,14 @@ public final class StoredForm {
             long position,
             long storeMillis,
             ByteBuf own,
-            ByteBuf body) {
+            ByteBuf plain,
+            @Nullable ByteBuf compressed) {
+        ByteBuf body =
+                compressed == null ? plain : compressed.slice(1, compressed.readableBytes() - 1);
         int bornBytes = own.getByte(MessageMapping.ADDRESS_BYTES);
         int systemFlag =
                 own.getByte(MessageMapping.SYSTEM_FLAG)
+                        | (compressed == null ? 0 : Bodies.systemFlag(compressed.getByte(0)))
                         | (bornBytes > IPV4_BYTES ? BORN_HOST_V6 : 0)
                         | (storeAddress.length > IPV4_BYTES ? STORE_HOST_V6 : 0);
         int bodyBytes = body.readableBytes();

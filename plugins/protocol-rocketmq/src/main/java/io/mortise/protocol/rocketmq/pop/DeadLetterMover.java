@@ -14,6 +14,7 @@ import io.mortise.protocol.rocketmq.mapping.RocketMessage;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.ConsumerSpec;
+import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueDelivery;
@@ -65,6 +66,9 @@ final class DeadLetterMover implements QueueListener {
     @Override
     public boolean deliver(QueueDelivery delivery) {
         long tag = delivery.tag();
+        if (delivery.death() == DeathReason.DELIVERY_LIMIT) {
+            services.warnings().retriesExhausted(group, topic);
+        }
         RocketMessage message = MessageMapping.message(delivery.stored());
         Map<String, String> properties = message.properties();
         properties.put(

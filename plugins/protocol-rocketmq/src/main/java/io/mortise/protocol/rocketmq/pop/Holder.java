@@ -3,62 +3,78 @@
 package io.mortise.protocol.rocketmq.pop;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
- * A client whose messages stay invisible for as long as it is connected, as those of a push
- * consumer of gRPC. Used on the loop of its connection, from which all its polls come.
+ * Renews the leases of a gRPC push consumer for as long as it is connected. Used on the loop of its
+ * connection, except for {@link #drop}.
  */
 public final class Holder {
-    private final Set<Lease> leases = new HashSet<>();
+    /** The duration of each renewal, and so the time that a client has after a restart. */
+    static final long LEASE_MILLIS = TimeUnit.SECONDS.toMillis(60);
 
-    /** What the last answer of each queue had, in case it was lost. */
+    /** Renewals stop after this time, as with RocketMQ's {@code renewMaxTimeMillis}. */
+    static final long MAX_HELD_MILLIS = TimeUnit.HOURS.toMillis(3);
+
+    /** A message whose lease a holder renews. */
+    record Held(Holder holder, PopQueue queue, Receipt receipt) {}
+
+    private record Attempt(String id, List<Held> messages) {}
+
+    private final Set<Held> messages = ConcurrentHashMap.newKeySet();
+
+    /** The last answer from each queue, in case it was lost. */
     private final Map<PopQueue, Attempt> attempts = new HashMap<>();
 
-    private record Attempt(String id, List<Lease> leases) {}
+    private boolean released;
 
-    /** How many messages it has. */
+    /** Returns the number of messages that the client has not settled. */
     public int size() {
-        return leases.size();
+        return messages.size();
     }
 
-    /** The client is gone: what it has is visible again. */
+    /** Renews the leases. Must be called several times within {@link #LEASE_MILLIS}. */
+    public void renewAll() {
+        messages.forEach(held -> held.queue.renew(held));
+    }
+
+    /** Makes the messages visible again, because the client is gone. */
     public void releaseAll() {
+        released = true;
         attempts.clear();
-        release(List.copyOf(leases));
+        messages.forEach(held -> held.queue.release(held, true));
     }
 
-    /** A client that did not get an answer asks again with the same id. */
+    boolean released() {
+        return released;
+    }
+
+    /**
+     * A client that did not get an answer asks again with the same id. As in RocketMQ, that is no
+     * new delivery attempt in a FIFO group.
+     */
     void asks(PopQueue queue, String attemptId) {
         Attempt last = attempts.remove(queue);
         if (last != null && last.id.equals(attemptId)) {
-            release(last.leases);
+            last.messages.forEach(held -> queue.release(held, !queue.ordered()));
         }
     }
 
-    void answered(PopQueue queue, String attemptId, List<Lease> given) {
-        for (Lease lease : given) {
-            lease.holder = this;
-            leases.add(lease);
-        }
+    void answered(PopQueue queue, String attemptId, List<Popped> answer) {
+        List<Held> given = answer.stream().map(it -> new Held(this, queue, it.receipt())).toList();
+        messages.addAll(given);
+        given.forEach(queue::hold);
         if (!attemptId.isEmpty()) {
             attempts.put(queue, new Attempt(attemptId, given));
         }
     }
 
-    void drop(Lease lease) {
-        leases.remove(lease);
-        lease.holder = null;
-    }
-
-    private void release(List<Lease> some) {
-        for (Lease lease : some) {
-            if (leases.contains(lease)) {
-                lease.taker.changeInvisibleTime(lease, 0);
-            }
-        }
+    /** Stops renewing a lease. Any thread. */
+    void drop(Held held) {
+        messages.remove(held);
     }
 }

@@ -18,9 +18,6 @@ public final class Poll {
     /** The longest invisible time, as in RocketMQ. */
     public static final long MOST_INVISIBLE_MILLIS = TimeUnit.HOURS.toMillis(12);
 
-    /** Nobody holds a message for longer, as with RocketMQ's {@code renewMaxTimeMillis}. */
-    private static final long MOST_HELD_MILLIS = TimeUnit.HOURS.toMillis(3);
-
     private static final int MOST_MESSAGES = 1024;
     private static final int MOST_BYTES = 1024 * 1024;
 
@@ -43,8 +40,13 @@ public final class Poll {
 
     final EventExecutor loop;
     final Filter filter;
-    final List<Lease> leases = new ArrayList<>();
-    long invisibleMillis = MOST_HELD_MILLIS;
+    final List<Popped> messages = new ArrayList<>();
+
+    /** The delivery tags of {@link #messages}. */
+    final List<Long> tags = new ArrayList<>();
+
+    boolean ordered;
+    long invisibleMillis = Holder.MAX_HELD_MILLIS;
     long popMillis;
     @Nullable Holder holder;
     String attemptId = "";
@@ -54,7 +56,6 @@ public final class Poll {
 
     private final int batchSize;
     private final Answer answer;
-    private final List<Popped> messages = new ArrayList<>();
     private final ScheduledFuture<?> timeout;
     private long bytes;
     private boolean done;
@@ -90,6 +91,12 @@ public final class Poll {
         return this;
     }
 
+    /** Asks for ordered delivery even if the group is no FIFO group. */
+    public Poll inOrder(boolean wanted) {
+        ordered = wanted;
+        return this;
+    }
+
     /** Nobody waits for the answer any more. */
     public void cancel() {
         if (end() && taker != null) {
@@ -105,6 +112,11 @@ public final class Poll {
         }
     }
 
+    /** Returns the size of the bodies of its messages. */
+    long bytes() {
+        return bytes;
+    }
+
     boolean done() {
         return done;
     }
@@ -114,9 +126,10 @@ public final class Poll {
         return bytes < MOST_BYTES ? batchSize - messages.size() : 0;
     }
 
-    void add(Popped message, Lease lease) {
+    void add(Popped message, long tag) {
+        timeout.cancel(false); // From now on it waits only for the disk.
         messages.add(message);
-        leases.add(lease);
+        tags.add(tag);
         bytes += message.message().body().length;
     }
 

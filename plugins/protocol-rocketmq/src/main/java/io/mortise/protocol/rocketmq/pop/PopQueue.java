@@ -4,44 +4,53 @@ package io.mortise.protocol.rocketmq.pop;
 
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.Services;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.queue.QueueLease;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.TopicQueue;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.netty.util.concurrent.EventExecutor;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.concurrent.Executor;
 
 /**
  * What one group has of one topic: the kernel's queue, and the messages that consumers hold. Any
  * thread.
  */
 final class PopQueue {
+    /** After an ordered poll, the other polls of the group are ordered too for this time. */
+    private static final long ORDERED_MILLIS = 2 * Poll.MOST_WAIT_MILLIS;
+
+    private record Place(int partition, long offset) {}
+
     private final Services services;
     private final GroupId group;
     private final Topic topic;
     private final TopicQueue kernel;
-    private final boolean ordered;
-    private final long openedMillis;
-    private final Map<Lease.Place, Lease> leases = new ConcurrentHashMap<>();
 
-    /** Settlements that are not durable: a repeated request shares the outcome of the first. */
-    private final Map<Lease.Place, CompletableFuture<Boolean>> settling = new ConcurrentHashMap<>();
+    /** The messages whose leases are renewed for push consumers. Guarded by this object. */
+    private final Map<Place, Holder.Held> held = new HashMap<>();
 
     /** The takers of a queue that is not ordered, one for each loop. */
     private final Map<EventExecutor, Taker> shared = new ConcurrentHashMap<>();
 
     private final Set<Taker> takers = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger deliveryLimit;
+
+    private final Set<Registration> charges = ConcurrentHashMap.newKeySet();
     private final DeadLetterMover deadLetters;
     private volatile boolean moved = true;
     private volatile boolean closed;
+    private volatile boolean stopping;
+
+    // Guarded by this object.
+    private QueueOptions options;
+    private long orderedUntilMillis;
 
     /** Is made on {@code loop}, where dead letters are moved from now on. */
     PopQueue(Services services, GroupId group, Topic topic, TopicQueue kernel, EventExecutor loop) {
@@ -49,9 +58,7 @@ final class PopQueue {
         this.group = group;
         this.topic = topic;
         this.kernel = kernel;
-        this.ordered = kernel.spec().options().orderedByKey();
-        this.deliveryLimit = new AtomicInteger(kernel.spec().options().deliveryLimit());
-        this.openedMillis = nowMillis();
+        this.options = kernel.spec().options();
         this.deadLetters = new DeadLetterMover(services, group, topic, kernel, loop, this::moved);
     }
 
@@ -59,8 +66,8 @@ final class PopQueue {
         return kernel;
     }
 
-    boolean ordered() {
-        return ordered;
+    synchronized boolean ordered() {
+        return options.orderedByKey();
     }
 
     long nowMillis() {
@@ -73,23 +80,37 @@ final class PopQueue {
     }
 
     /** Has a poll answered, by the group's settings of now. On the poll's loop. */
-    void serve(Poll poll, QueueOptions options) {
-        if (deliveryLimit.getAndSet(options.deliveryLimit()) != options.deliveryLimit()) {
-            kernel.change(options, poll.loop);
-        }
+    void serve(Poll poll, QueueOptions ofGroup) {
+        boolean ordered = configure(poll, ofGroup);
         if (poll.holder != null) {
             poll.holder.asks(this, poll.attemptId);
         }
         Taker taker =
-                ordered ? newTaker(poll.loop) : shared.computeIfAbsent(poll.loop, this::newTaker);
+                ordered
+                        ? newTaker(poll.loop, true)
+                        : shared.computeIfAbsent(poll.loop, loop -> newTaker(loop, false));
         taker.serve(poll);
         if (closed) {
             taker.close();
         }
     }
 
-    private Taker newTaker(EventExecutor loop) {
-        var taker = new Taker(this, loop);
+    /** Applies the group's options to the kernel's queue; returns true if it is ordered. */
+    private synchronized boolean configure(Poll poll, QueueOptions ofGroup) {
+        long now = nowMillis();
+        if (poll.ordered) {
+            orderedUntilMillis = now + ORDERED_MILLIS;
+        }
+        QueueOptions wanted = now < orderedUntilMillis ? ofGroup.withOrderedByKey(true) : ofGroup;
+        if (!wanted.equals(options)) {
+            options = wanted;
+            kernel.change(wanted, poll.loop);
+        }
+        return wanted.orderedByKey();
+    }
+
+    private Taker newTaker(EventExecutor loop, boolean singlePoll) {
+        var taker = new Taker(this, loop, singlePoll);
         takers.add(taker);
         return taker;
     }
@@ -98,14 +119,82 @@ final class PopQueue {
         takers.remove(taker);
     }
 
-    void leased(Lease lease) {
-        leases.put(lease.place, lease);
-        services.traffic().deliveries().add(1);
+    /** Charges a poll's messages to the memory budget until its leases are durable. */
+    void answerAfter(CompletionStage<Void> leased, Poll poll) {
+        if (poll.bytes() > MemoryBudget.SMALL_BYTES) {
+            Registration charge = services.broker().memory().charge(poll.bytes());
+            charges.add(charge);
+            leased.thenRun(() -> discharge(charge));
+        }
+        leased.thenRun(() -> answer(poll));
     }
 
-    void ended(Lease lease) {
-        leases.remove(lease.place, lease);
-        moved();
+    private void discharge(Registration charge) {
+        if (charges.remove(charge)) {
+            charge.close();
+        }
+    }
+
+    /** Answers a poll whose messages are leased, or returns them if its client is gone. */
+    private void answer(Poll poll) {
+        if (poll.done() || (poll.holder != null && poll.holder.released())) {
+            poll.messages.forEach(it -> returnUndelivered(it.receipt()));
+            poll.giveUp();
+            return;
+        }
+        if (poll.holder != null) {
+            poll.holder.answered(this, poll.attemptId, poll.messages);
+        }
+        services.statistics().delivered(group, topic, poll.messages.size(), poll.bytes());
+        poll.complete(null);
+    }
+
+    private void returnUndelivered(Receipt receipt) {
+        kernel.endLease(receipt.lease(), QueueLease.Outcome.UNDELIVERED, Runnable::run);
+    }
+
+    synchronized void hold(Holder.Held message) {
+        Holder.Held earlier = held.put(place(message.receipt()), message);
+        if (earlier != null && !earlier.equals(message)) {
+            earlier.holder().drop(earlier);
+        }
+    }
+
+    /** The lock keeps a renewal from overwriting an invisible time that the client has set. */
+    synchronized void renew(Holder.Held message) {
+        Receipt receipt = message.receipt();
+        if (gone() || nowMillis() - receipt.popMillis() >= Holder.MAX_HELD_MILLIS) {
+            stopRenewing(receipt);
+        } else if (message.equals(held.get(place(receipt)))) {
+            kernel.renewLease(receipt.lease(), Holder.LEASE_MILLIS, Runnable::run);
+        }
+    }
+
+    /**
+     * Makes a held message visible again, unless the broker itself is disconnecting the client.
+     *
+     * @param attempted whether the delivery counts as an attempt
+     */
+    void release(Holder.Held message, boolean attempted) {
+        if (!stopRenewing(message.receipt()) || stopping) {
+            return;
+        }
+        if (attempted) {
+            kernel.renewLease(message.receipt().lease(), 0, Runnable::run);
+        } else {
+            returnUndelivered(message.receipt());
+        }
+    }
+
+    /** Returns true if the receipt's lease was being renewed. */
+    private synchronized boolean stopRenewing(Receipt receipt) {
+        Holder.Held message = held.get(place(receipt));
+        if (message == null || receipt.popMillis() < message.receipt().popMillis()) {
+            return false;
+        }
+        held.remove(place(receipt));
+        message.holder().drop(message);
+        return true;
     }
 
     /** Its lowest unsettled offsets may be others now. */
@@ -114,64 +203,28 @@ final class PopQueue {
     }
 
     /** See {@link PopQueues#acknowledge}. */
-    CompletionStage<Boolean> settle(Receipt receipt, boolean dead) {
-        // Until its time is up, nothing but an earlier request for the same can have taken it.
-        boolean repeated =
-                receipt.popMillis() >= openedMillis
-                        && nowMillis() - receipt.popMillis() < receipt.invisibleMillis()
-                        && !leases.containsKey(place(receipt));
-        CompletionStage<Boolean> earlier = repeated ? settling.get(place(receipt)) : null;
-        return earlier != null
-                ? earlier
-                : withLease(receipt, repeated, lease -> settle(lease, dead));
-    }
-
-    private CompletionStage<Boolean> settle(Lease lease, boolean dead) {
-        var durable = new CompletableFuture<Boolean>();
-        settling.put(lease.place, durable); // before the lease is gone
-        lease.taker
-                .settle(lease, dead)
-                .whenComplete(
-                        (_, failure) -> {
-                            if (failure == null) {
-                                settling.remove(lease.place, durable);
-                                durable.complete(true);
-                            } else {
-                                durable.completeExceptionally(failure);
-                            }
+    CompletionStage<Boolean> settle(Receipt receipt, QueueLease.Outcome outcome, Executor loop) {
+        stopRenewing(receipt);
+        // Until its time is up, only an earlier request for the same can have settled it.
+        boolean inTime = nowMillis() - receipt.popMillis() < receipt.invisibleMillis();
+        return kernel.endLease(receipt.lease(), outcome, loop)
+                .thenApply(
+                        result -> {
+                            moved();
+                            return result == QueueLease.Result.APPLIED
+                                    || (inTime && result == QueueLease.Result.ALREADY_SETTLED);
                         });
-        return durable;
     }
 
     /** See {@link PopQueues#changeInvisibleTime}. */
-    CompletionStage<Boolean> changeInvisibleTime(Receipt receipt, long millis) {
-        return withLease(
-                receipt,
-                false,
-                lease -> {
-                    lease.taker.changeInvisibleTime(lease, millis);
-                    return CompletableFuture.completedFuture(true);
-                });
+    CompletionStage<Boolean> changeInvisibleTime(Receipt receipt, long millis, Executor loop) {
+        stopRenewing(receipt);
+        return kernel.renewLease(receipt.lease(), millis, loop)
+                .thenApply(QueueLease.Result.APPLIED::equals);
     }
 
-    private CompletionStage<Boolean> withLease(
-            Receipt receipt, boolean otherwise, Function<Lease, CompletionStage<Boolean>> action) {
-        Lease lease = leases.get(place(receipt));
-        if (lease == null || receipt.popMillis() < lease.popMillis) {
-            return CompletableFuture.completedFuture(otherwise);
-        }
-        Supplier<CompletionStage<Boolean>> onLoop =
-                () ->
-                        lease.taker.has(lease)
-                                ? action.apply(lease)
-                                : CompletableFuture.completedFuture(false);
-        return lease.taker.loop.inEventLoop()
-                ? onLoop.get()
-                : CompletableFuture.supplyAsync(onLoop, lease.taker.loop).thenCompose(done -> done);
-    }
-
-    private static Lease.Place place(Receipt receipt) {
-        return new Lease.Place(receipt.partition(), receipt.offset());
+    private static Place place(Receipt receipt) {
+        return new Place(receipt.partition(), receipt.offset());
     }
 
     /** Shows how far the group is where tools and pull consumers look for it. */
@@ -192,10 +245,18 @@ final class PopQueue {
         }
     }
 
-    /** Lets go of the kernel's queue, soon: what consumers have is visible again. */
+    /** See {@link PopQueues#beginStop}. */
+    void beginStop() {
+        stopping = true;
+        kernel.interruptLeases();
+    }
+
+    /** Detaches from the kernel's queue, which keeps the leases. */
     void close() {
+        beginStop();
         closed = true;
         takers.forEach(taker -> taker.loop.execute(taker::close));
         deadLetters.close();
+        charges.forEach(this::discharge);
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.pop;
 
+import io.mortise.protocol.rocketmq.codec.Properties;
 import io.mortise.protocol.rocketmq.core.Catalog;
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.GroupSettings;
@@ -10,7 +11,9 @@ import io.mortise.protocol.rocketmq.core.Refusals;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.queue.QueueLease;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSource;
 import io.mortise.spi.queue.QueueSpec;
@@ -20,6 +23,7 @@ import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -31,14 +35,21 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * The POP queues of all groups, each opened by the first poll. Whether a client may read is the
+ * The POP queues of all groups, each opened by its first request. Whether a client may read is the
  * caller's to ask. Any thread; stages complete on any.
  */
 public final class PopQueues implements Registration {
     /** Of one group and topic; while so many are invisible, polls get no more. */
     private static final int MOST_INVISIBLE = 250_000;
+
+    private static final QueueOptions OPTIONS =
+            QueueOptions.DEFAULT
+                    .withOrderHeader(Properties.SHARDING_KEY)
+                    .withKeepsDead(true)
+                    .withMaxInFlight(MOST_INVISIBLE);
 
     private record Key(GroupId group, TopicId topic) {
         String queueName() {
@@ -72,20 +83,9 @@ public final class PopQueues implements Registration {
             poll.complete(Taker.STOPPING);
             return;
         }
-        GroupSettings settings = services.groups().settings(group);
-        QueueOptions options =
-                QueueOptions.DEFAULT
-                        .withOrderedByKey(settings.consumeMessageOrderly())
-                        .withDeliveryLimit(Math.max(0, settings.retryMaxTimes()))
-                        .withKeepsDead(true)
-                        .withMaxInFlight(MOST_INVISIBLE);
-        CompletableFuture<PopQueue> opening =
-                open.compute(
-                        new Key(group, topic.id()),
-                        (key, known) ->
-                                known != null && (!known.isDone() || fits(opened(known), options))
-                                        ? known
-                                        : open(key, topic, options, earliest, poll.loop));
+        QueueOptions options = options(group);
+        services.warnings().checkFilter(group, poll.filter);
+        CompletableFuture<PopQueue> opening = queue(group, topic, earliest, poll.loop);
         PopQueue queue = opened(opening);
         if (queue != null) {
             queue.serve(poll, options);
@@ -108,55 +108,46 @@ public final class PopQueues implements Registration {
                 : opening.resultNow();
     }
 
-    private static boolean fits(@Nullable PopQueue queue, QueueOptions options) {
-        return queue != null && !queue.gone() && queue.ordered() == options.orderedByKey();
+    private QueueOptions options(GroupId group) {
+        GroupSettings settings = services.groups().settings(group);
+        return OPTIONS.withOrderedByKey(settings.consumeMessageOrderly())
+                .withDeliveryLimit(Math.max(0, settings.retryMaxTimes()));
+    }
+
+    private CompletableFuture<PopQueue> queue(
+            GroupId group, Topic topic, boolean earliest, EventExecutor loop) {
+        return open.compute(
+                new Key(group, topic.id()),
+                (key, known) ->
+                        known != null && usable(known) ? known : open(key, topic, earliest, loop));
+    }
+
+    private static boolean usable(CompletableFuture<PopQueue> opening) {
+        return !opening.isDone()
+                || (opening.state() == Future.State.SUCCESS && !opening.resultNow().gone());
     }
 
     private CompletableFuture<PopQueue> open(
-            Key key, Topic topic, QueueOptions options, boolean earliest, EventExecutor loop) {
-        var spec = new QueueSpec(key.group.tenant(), key.queueName(), true, options, Map.of());
+            Key key, Topic topic, boolean earliest, EventExecutor loop) {
+        var spec =
+                new QueueSpec(
+                        key.group.tenant(), key.queueName(), true, options(key.group), Map.of());
         if (committing.compareAndSet(false, true)) {
             services.context().scheduler().repeat(this::commit, TimeUnit.SECONDS.toNanos(1));
         }
         return topic.opened()
-                .thenComposeAsync(_ -> dropIfOtherOrder(key.group, topic, spec, loop), loop)
-                .thenCompose(
+                .thenComposeAsync(
                         _ ->
                                 kernel.declare(
                                         spec,
                                         new QueueSource(topic.id(), QueueSource.ALL),
                                         index -> start(key.group, topic, index, earliest),
-                                        loop))
+                                        loop),
+                        loop)
                 .thenCompose(queue -> skipWhatWasPulled(key.group, topic, queue, loop))
                 .thenApplyAsync(
                         queue -> new PopQueue(services, key.group, topic, queue, loop), loop)
                 .toCompletableFuture();
-    }
-
-    /**
-     * Whether a queue is ordered never changes, so a group that changes it gets a new one at the
-     * same offsets.
-     */
-    private CompletionStage<?> dropIfOtherOrder(
-            GroupId group, Topic topic, QueueSpec spec, Executor loop) {
-        TopicQueue old = kernel.find(spec.tenant(), spec.name());
-        if (old == null || old.spec().options().orderedByKey() == spec.options().orderedByKey()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return old.positions(loop)
-                .thenCompose(
-                        all -> {
-                            all.forEach(
-                                    at ->
-                                            services.offsets()
-                                                    .commit(
-                                                            group,
-                                                            topic,
-                                                            at.partition(),
-                                                            at.firstUnsettled()));
-                            return services.offsets().durable();
-                        })
-                .thenCompose(_ -> old.delete(false, false, loop));
     }
 
     private long start(GroupId group, Topic topic, int index, boolean earliest) {
@@ -164,30 +155,42 @@ public final class PopQueues implements Registration {
         if (committed >= 0) {
             return committed;
         }
-        boolean young = Groups.young(Catalog.partition(topic, index));
-        return earliest || young ? TopicQueue.EARLIEST : TopicQueue.LATEST;
+        Partition partition = Catalog.partition(topic, index);
+        if (earliest || Groups.young(partition)) {
+            return TopicQueue.EARLIEST;
+        }
+        services.warnings().backlogSkipped(group, partition);
+        return Math.max(0, partition.lastStableOffset() - 1); // RocketMQ pops the last message
     }
 
     /** The group may have read on by pulling since it last popped. */
     private CompletionStage<TopicQueue> skipWhatWasPulled(
             GroupId group, Topic topic, TopicQueue queue, Executor loop) {
+        Predicate<TopicQueue.Position> overtaken =
+                at -> services.offsets().get(group, topic, at.partition()) > at.firstUnsettled();
+        // A queue that is still recovering only seems to be behind, and a seek would drop its
+        // leases. Counting waits until it has caught up.
         return queue.positions(loop)
                 .thenCompose(
-                        all -> {
-                            CompletionStage<TopicQueue> done =
-                                    CompletableFuture.completedFuture(queue);
-                            for (TopicQueue.Position at : all) {
-                                long committed =
-                                        services.offsets().get(group, topic, at.partition());
-                                if (committed > at.firstUnsettled()) {
-                                    done =
-                                            done.thenCombine(
-                                                    queue.seek(at.partition(), committed, loop),
-                                                    (same, _) -> same);
-                                }
-                            }
-                            return done;
-                        });
+                        all ->
+                                all.stream().anyMatch(overtaken)
+                                        ? queue.counts(loop).thenCompose(_ -> queue.positions(loop))
+                                        : CompletableFuture.completedFuture(all))
+                .thenCompose(
+                        all ->
+                                seekToCommitted(
+                                        group, topic, all.stream().filter(overtaken).toList()))
+                .thenApply(_ -> queue);
+    }
+
+    private CompletionStage<Void> seekToCommitted(
+            GroupId group, Topic topic, List<TopicQueue.Position> positions) {
+        CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+        for (TopicQueue.Position at : positions) {
+            long committed = services.offsets().get(group, topic, at.partition());
+            done = done.thenCombine(seek(group, topic, at.partition(), committed), (_, _) -> null);
+        }
+        return done;
     }
 
     /**
@@ -196,13 +199,23 @@ public final class PopQueues implements Registration {
      * @return true once that outlives kill -9; false if the receipt is none, or the message became
      *     visible again
      */
-    public CompletionStage<Boolean> acknowledge(GroupId group, Topic topic, Receipt receipt) {
-        return with(group, topic, queue -> queue.settle(receipt, false));
+    public CompletionStage<Boolean> acknowledge(
+            GroupId group, Topic topic, Receipt receipt, EventExecutor loop) {
+        return with(
+                group,
+                topic,
+                loop,
+                queue -> queue.settle(receipt, QueueLease.Outcome.ACKNOWLEDGED, loop));
     }
 
     /** As {@link #acknowledge}, and the message goes to the group's dead letters. */
-    public CompletionStage<Boolean> reject(GroupId group, Topic topic, Receipt receipt) {
-        return with(group, topic, queue -> queue.settle(receipt, true));
+    public CompletionStage<Boolean> reject(
+            GroupId group, Topic topic, Receipt receipt, EventExecutor loop) {
+        return with(
+                group,
+                topic,
+                loop,
+                queue -> queue.settle(receipt, QueueLease.Outcome.REJECTED, loop));
     }
 
     /**
@@ -211,9 +224,9 @@ public final class PopQueues implements Registration {
      * @return its new receipt; null where {@link #acknowledge} says false
      */
     public CompletionStage<@Nullable Receipt> changeInvisibleTime(
-            GroupId group, Topic topic, Receipt receipt, long millis) {
+            GroupId group, Topic topic, Receipt receipt, long millis, EventExecutor loop) {
         long now = Math.max(receipt.popMillis(), services.clock().wallMillis());
-        return with(group, topic, queue -> queue.changeInvisibleTime(receipt, millis))
+        return with(group, topic, loop, queue -> queue.changeInvisibleTime(receipt, millis, loop))
                 .thenApply(
                         changed ->
                                 changed
@@ -223,9 +236,21 @@ public final class PopQueues implements Registration {
     }
 
     private CompletionStage<Boolean> with(
-            GroupId group, Topic topic, Function<PopQueue, CompletionStage<Boolean>> action) {
-        PopQueue queue = opened(open.get(new Key(group, topic.id())));
-        return queue == null ? CompletableFuture.completedFuture(false) : action.apply(queue);
+            GroupId group,
+            Topic topic,
+            EventExecutor loop,
+            Function<PopQueue, CompletionStage<Boolean>> action) {
+        var key = new Key(group, topic.id());
+        PopQueue queue = opened(open.get(key));
+        if (closed) {
+            return CompletableFuture.failedFuture(Taker.STOPPING.asException());
+        } else if (queue != null && !queue.gone()) {
+            return action.apply(queue);
+        } else if (kernel.ready() && kernel.find(group.tenant(), key.queueName()) == null) {
+            return CompletableFuture.completedFuture(false);
+        }
+        // The receipt is from before a restart.
+        return queue(group, topic, false, loop).thenCompose(action);
     }
 
     /**
@@ -315,6 +340,11 @@ public final class PopQueues implements Registration {
                         open.remove(key, opening);
                     }
                 });
+    }
+
+    /** From now on, push consumers keep their leases when their connections close. */
+    public void beginStop() {
+        open.values().forEach(opening -> opening.thenAccept(PopQueue::beginStop));
     }
 
     /** Call it while the plugin's loops still run. */

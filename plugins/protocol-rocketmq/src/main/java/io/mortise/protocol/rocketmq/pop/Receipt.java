@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.pop;
 
+import io.mortise.spi.queue.QueueLease;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,5 +32,9 @@ public record Receipt(int partition, long offset, long popMillis, long invisible
     /** As the receipt handle of gRPC. */
     public String handle() {
         return partition + " " + offset + " " + popMillis + " " + invisibleMillis;
+    }
+
+    QueueLease lease() {
+        return new QueueLease(partition, offset, popMillis);
     }
 }

@@ -10,20 +10,18 @@ import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
-import io.netty.util.collection.LongObjectHashMap;
-import io.netty.util.collection.LongObjectMap;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 
 /**
- * A consumer of the kernel's queue, which serves polls of one loop and has their messages until
- * they are settled. An ordered queue gives a message group to one consumer at a time, so there each
- * poll has a taker of its own. Used on that loop.
+ * A consumer of the kernel's queue that fills the polls of one loop and leases their messages. An
+ * ordered queue gives a message group to one consumer at a time, so there each poll has a taker of
+ * its own. Used on that loop.
  */
 final class Taker implements QueueListener {
     static final Refusal STOPPING =
@@ -32,11 +30,13 @@ final class Taker implements QueueListener {
     private static final int MOST_SKIPPED_AT_ONCE = 512;
 
     final EventExecutor loop;
-
     private final PopQueue queue;
+    private final boolean singlePoll;
     private final QueueConsumer consumer;
     private final ArrayDeque<Poll> polls = new ArrayDeque<>(2);
-    private final LongObjectMap<Lease> leases = new LongObjectHashMap<>();
+
+    /** The polls that got their messages in this run. */
+    private final List<Poll> filled = new ArrayList<>(2);
 
     /** How many messages its polls take together. */
     private int wanted;
@@ -49,9 +49,10 @@ final class Taker implements QueueListener {
     private int extra;
     private @Nullable Refusal closed;
 
-    Taker(PopQueue queue, EventExecutor loop) {
+    Taker(PopQueue queue, EventExecutor loop, boolean singlePoll) {
         this.queue = queue;
         this.loop = loop;
+        this.singlePoll = singlePoll;
         this.consumer = queue.kernel().consume(new ConsumerSpec(loop, 0, 0, true), this);
     }
 
@@ -72,24 +73,23 @@ final class Taker implements QueueListener {
         if (polls.remove(poll)) {
             wanted -= poll.room();
             ask();
+            retireIfDone();
         }
     }
 
-    /** Tells the queue how many messages are wanted, or that none will be any more. */
+    /** Tells the queue how many messages are wanted. */
     private void ask() {
-        if (queue.ordered() && polls.isEmpty()) {
-            if (leases.isEmpty()) {
-                consumer.close();
-                queue.retired(this);
-            } else {
-                consumer.cancel();
-            }
-            return;
-        }
-        int now = polls.isEmpty() ? 0 : leases.size() + wanted + extra;
+        int now = polls.isEmpty() ? 0 : wanted + extra;
         if (now != prefetch) {
             prefetch = now;
             consumer.prefetch(now);
+        }
+    }
+
+    private void retireIfDone() {
+        if (singlePoll && polls.isEmpty()) {
+            consumer.close();
+            queue.retired(this);
         }
     }
 
@@ -106,18 +106,9 @@ final class Taker implements QueueListener {
             skipped++;
             return true;
         }
-        if (poll.leases.isEmpty()) {
+        if (poll.messages.isEmpty()) {
             poll.popMillis = queue.nowMillis();
         }
-        var lease =
-                new Lease(
-                        this,
-                        delivery.tag(),
-                        new Lease.Place(delivery.partition(), stored.offset()),
-                        poll.popMillis);
-        leases.put(lease.tag, lease);
-        queue.leased(lease);
-        consumer.renew(lease.tag, poll.invisibleMillis);
         var receipt =
                 new Receipt(
                         delivery.partition(),
@@ -131,72 +122,33 @@ final class Taker implements QueueListener {
                         stored.timestampMillis(),
                         delivery.returns(),
                         receipt),
-                lease);
+                delivery.tag());
         wanted += poll.room();
         if (poll.room() == 0) {
-            answerFirst();
+            filled.add(polls.remove());
         }
         return true;
     }
 
     @Override
     public void flush() {
-        if (!polls.isEmpty() && !polls.element().leases.isEmpty()) {
-            answerFirst();
+        if (!polls.isEmpty() && !polls.element().messages.isEmpty()) {
+            wanted -= polls.element().room();
+            filled.add(polls.remove());
         }
         extra = Math.min(2 * skipped, MOST_SKIPPED_AT_ONCE);
         skipped = 0;
-        ask();
+        ask(); // first, because each lease frees room under the prefetch
+        filled.forEach(this::lease);
+        filled.clear();
+        retireIfDone();
     }
 
-    private void answerFirst() {
-        Poll poll = polls.remove();
-        wanted -= poll.room();
-        if (poll.holder != null) {
-            poll.holder.answered(queue, poll.attemptId, poll.leases);
-        }
-        poll.complete(null);
-    }
-
-    /** Whether the message is still with it. */
-    boolean has(Lease lease) {
-        return leases.containsKey(lease.tag);
-    }
-
-    /**
-     * Ends a lease for good.
-     *
-     * @param dead whether the message goes to the dead letters
-     * @return completes once that outlives kill -9
-     */
-    CompletionStage<Void> settle(Lease lease, boolean dead) {
-        if (dead) {
-            consumer.reject(lease.tag);
-        } else {
-            consumer.acknowledge(lease.tag);
-        }
-        CompletionStage<Void> durable = consumer.settled();
-        forget(lease);
-        ask();
-        return durable;
-    }
-
-    /** The message is visible again in {@code millis}, whether its client stays or not. */
-    void changeInvisibleTime(Lease lease, long millis) {
-        consumer.renew(lease.tag, millis);
-        letGo(lease);
-        if (millis == 0) {
-            overdue(lease.tag);
-        }
-    }
-
-    @Override
-    public void overdue(long tag) {
-        Lease lease = leases.get(tag);
-        if (lease != null) {
-            forget(lease);
-            ask();
-        }
+    /** A poll is answered when its leases are durable, so that its receipts outlive kill -9. */
+    private void lease(Poll poll) {
+        long millis = poll.holder == null ? poll.invisibleMillis : Holder.LEASE_MILLIS;
+        poll.tags.forEach(tag -> consumer.lease(tag, poll.popMillis, millis));
+        queue.answerAfter(consumer.settled(), poll);
     }
 
     /** The plugin stops. */
@@ -209,21 +161,8 @@ final class Taker implements QueueListener {
     public void closed(Refusal reason) {
         closed = reason;
         queue.retired(this);
-        List.copyOf(leases.values()).forEach(this::forget);
         while (!polls.isEmpty()) {
             polls.remove().complete(reason);
-        }
-    }
-
-    private void forget(Lease lease) {
-        leases.remove(lease.tag);
-        queue.ended(lease);
-        letGo(lease);
-    }
-
-    private static void letGo(Lease lease) {
-        if (lease.holder != null) {
-            lease.holder.drop(lease);
         }
     }
 }

@@ -1,0 +1,111 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.rocketmq.core;
+
+import io.mortise.protocol.rocketmq.mapping.Filter;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Logs the situations in which an application may get other messages than from RocketMQ without
+ * seeing an error. The migration guide lists them. Thread-safe.
+ */
+public final class Warnings {
+    private static final Logger LOG = LoggerFactory.getLogger(Warnings.class);
+
+    /** Each warning is logged once, and at most this many of a kind, until {@link #reset}. */
+    private static final int MAX_OF_A_KIND = 100;
+
+    private final Map<String, Set<List<Object>>> logged = new HashMap<>();
+
+    /** A new group does not begin at offset 0, although that still exists. */
+    public void backlogSkipped(GroupId group, Partition partition) {
+        if (partition.logStartOffset() == 0 && partition.lastStableOffset() > 0) {
+            warn(
+                    "New group '{}' may skip earlier messages of topic '{}' that RocketMQ would"
+                            + " deliver if it had them in memory. To read them, reset the group's"
+                            + " offsets",
+                    group,
+                    partition.topic().name());
+        }
+    }
+
+    /** A group pulls a topic of which it has acknowledged later messages by POP. */
+    public void pullsAfterPop(GroupId group, Topic topic) {
+        warn(
+                "Group '{}' pulls topic '{}' from its first unacknowledged message, and gets later"
+                        + " ones again that it has acknowledged by POP",
+                group,
+                topic.name());
+    }
+
+    /** A gRPC client has a namespace, which RocketMQ ignores. */
+    public void namespaceUsed(String topic) {
+        warn(
+                "A gRPC client with a namespace uses topic '{}'. Unlike in RocketMQ, clients"
+                        + " without that namespace use another topic",
+                topic);
+    }
+
+    /** A topic has fewer read queues than partitions. */
+    public void partitionsHidden(Topic topic, int readQueues) {
+        warn(
+                "RocketMQ's pull consumers read only {} of the {} partitions of topic '{}'. Clients"
+                        + " of other protocols still write to all",
+                readQueues,
+                topic.partitionCount(),
+                topic.name());
+    }
+
+    /** Warns if a filter uses syntax that RocketMQ would ignore. */
+    public void checkFilter(GroupId group, Filter filter) {
+        if (filter.differsFromRocketMq()) {
+            warn(
+                    "The SQL92 filter of group '{}' uses LIKE or arithmetic. RocketMQ ignores a"
+                            + " filter from there on; Mortise evaluates all of it",
+                    group);
+        }
+    }
+
+    /** The broker, not a consumer, has made a popped message a dead letter. */
+    public void retriesExhausted(GroupId group, Topic topic) {
+        warn(
+                "Popped messages of topic '{}' have exceeded retryMaxTimes of group '{}' and are"
+                        + " moved to its dead letters",
+                topic.name(),
+                group);
+    }
+
+    /** A heartbeat was refused, which RocketMQ's client does not tell the application. */
+    public void consumerRefused(String group, String reason) {
+        warn(
+                "A consumer cannot join group '{}' and gets no messages: {}",
+                printable(group),
+                printable(reason));
+    }
+
+    private static String printable(String text) {
+        return text.substring(0, Math.min(text.length(), 500)).replaceAll("\\p{Cntrl}", "?");
+    }
+
+    private synchronized void warn(String format, Object... arguments) {
+        Set<List<Object>> ofKind = logged.computeIfAbsent(format, _ -> new HashSet<>());
+        if (ofKind.size() < MAX_OF_A_KIND && ofKind.add(List.of(arguments))) {
+            LOG.warn(format, arguments);
+        }
+    }
+
+    /** Lets every warning be logged again. */
+    synchronized void reset() {
+        logged.clear();
+    }
+}

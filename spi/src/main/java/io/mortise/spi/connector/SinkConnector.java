@@ -28,4 +28,36 @@ public interface SinkConnector extends Connector {
     default boolean needsOffsetOrder(Settings settings) {
         return true;
     }
+
+    /**
+     * Returns true if a record can replace or delete what an earlier record wrote. The broker then
+     * merges the partitions of each topic by timestamp, and uses {@link SinkTask#rowKey} to reject
+     * a replayed dead letter that a newer record has superseded.
+     */
+    default boolean replacesRows(Settings settings) {
+        return false;
+    }
+
+    /**
+     * Returns true if one task must read all partitions of a topic, because the records of one row
+     * can be in any of them.
+     */
+    default boolean needsWholeTopics(Settings settings) {
+        return false;
+    }
+
+    /** Returns how the sink receives the empty message that clears a retained MQTT message. */
+    default RetainedClear retainedClear(Settings settings) {
+        return RetainedClear.DELIVER;
+    }
+
+    /** The ways to handle the empty message that clears a retained MQTT message. */
+    enum RetainedClear {
+        /** The sink receives a record with an empty value. */
+        DELIVER,
+        /** The sink receives a record without a value, or nothing if the message has no key. */
+        TOMBSTONE,
+        /** The sink receives nothing. */
+        SKIP
+    }
 }

@@ -69,6 +69,17 @@ public interface SinkTask extends AutoCloseable {
         throw new UnsupportedOperationException("this connector's positions cannot be changed");
     }
 
+    /**
+     * Identifies the row that a record would replace or delete, without writing anything. Called
+     * only if the connector {@link SinkConnector#replacesRows}.
+     *
+     * @return an object that is equal for all records of one row, or null if the record replaces
+     *     nothing or is invalid
+     */
+    default @Nullable Object rowKey(SinkRecord record) {
+        return null;
+    }
+
     /** Disconnects; may be followed by {@link #start}. */
     void stop();
 

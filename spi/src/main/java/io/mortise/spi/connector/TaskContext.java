@@ -17,6 +17,24 @@ public interface TaskContext {
     String connector();
 
     /**
+     * Returns the name under which a sink stores its positions in the other system. It includes an
+     * id of the broker, so several brokers can write to one target. It is the plain name for a
+     * connector that was created by release 0.4.0 or earlier.
+     */
+    default String qualifiedName() {
+        return connector();
+    }
+
+    /**
+     * Returns the name of a {@link SinkRecord#topic} for use in generated ids. It includes the
+     * topic's id, which differs between brokers and changes when the topic is created again. It is
+     * the plain name for a connector that was created by release 0.4.0 or earlier.
+     */
+    default String qualifiedTopic(String topic) {
+        return topic;
+    }
+
+    /**
      * What a sink reads now ({@code topics.regex} may match more later), or what a source may write
      * to, empty for all.
      */

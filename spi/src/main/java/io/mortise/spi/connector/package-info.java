@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Connectors: other systems to topics and back. Records are decoded; no Netty here. */
 @NullMarked
-@Version("0.2.2")
+@Version("0.2.3")
 @Export
 package io.mortise.spi.connector;
 

@@ -45,6 +45,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     private final Metadata metadata;
     private final ConnectorServices services;
     private final DefinitionCheck checks;
+    private final BrokerIdentity identity;
     private final ConnectorPlugins plugins;
     private final RunningConnectors running;
     private final Registration listening;
@@ -63,6 +64,7 @@ public final class ConnectorRuntime implements AutoCloseable {
             Function<String, @Nullable String> absence) {
         this.metadata = metadata;
         this.services = services;
+        this.identity = new BrokerIdentity(services.positions(), this::all);
         this.checks = new DefinitionCheck(new ConnectorSettings(secrets), services.formats());
         this.plugins = new ConnectorPlugins(absence);
         this.running = new RunningConnectors(services.scheduler(), this::tasks);
@@ -213,7 +215,13 @@ public final class ConnectorRuntime implements AutoCloseable {
     private TaskGroup group(ConnectorDefinition definition, ConnectorPlugin plugin, Runnable anew) {
         DefinitionCheck.Sound sound = checks.require(plugin, definition);
         return new TaskGroup(
-                definition, sound.connector(), sound.settings(), plugin.context(), services, anew);
+                definition,
+                sound.connector(),
+                sound.settings(),
+                plugin.context(),
+                services,
+                identity,
+                anew);
     }
 
     private static RefusedException unsupported(Connector connector) {
@@ -226,7 +234,9 @@ public final class ConnectorRuntime implements AutoCloseable {
     public CompletionStage<ConnectorDefinition> create(ConnectorDefinition definition) {
         check(definition);
         requireNone(metadata.image(), definition.name());
-        return clean(definition) // a crash may have left something of one that was removed
+        // A crash may have left state of a removed connector with the same name.
+        return identity.idFor(definition.name())
+                .thenCompose(_ -> clean(definition))
                 .thenCompose(
                         clean ->
                                 metadata.change(
@@ -325,6 +335,12 @@ public final class ConnectorRuntime implements AutoCloseable {
 
     /** Removes a connector and its positions; what it wrote stays. */
     public CompletionStage<ConnectorDefinition> remove(String name) {
+        existing(metadata.image(), name);
+        // A connector can be removed even if the positions are unavailable.
+        return identity.idFor(name).exceptionally(_ -> "").thenCompose(_ -> removeDefinition(name));
+    }
+
+    private CompletionStage<ConnectorDefinition> removeDefinition(String name) {
         return metadata.change(
                 image -> {
                     ConnectorDefinition old = existing(image, name);
@@ -359,7 +375,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         PluginCall.call(
                 group,
                 () -> {
-                    group.connector().test(new HostedTaskContext(group, 0, 0));
+                    group.connector().test(new HostedTaskContext(group, 0, 0, ""));
                     return true;
                 });
     }

@@ -29,7 +29,9 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -247,5 +249,25 @@ final class DeadLetters {
             }
         }
         return ours && origin != null && carried.test(origin) ? origin : null;
+    }
+
+    /** The place of a record in its topic. */
+    record Place(String topic, int partition, long offset) {}
+
+    /** Returns the original place of a dead letter, or null if the record is not one. */
+    @Nullable Place originalPlace(SinkRecord record) {
+        if (!record.topic().equals(name)) {
+            return null;
+        }
+        Map<String, String> texts = new HashMap<>();
+        record.headers().forEach(it -> texts.put(it.name(), new String(it.value(), UTF_8)));
+        try {
+            return new Place(
+                    record.origin(),
+                    Integer.parseInt(texts.getOrDefault(ORIGIN_PARTITION, "")),
+                    Long.parseLong(texts.getOrDefault(ORIGIN_OFFSET, "")));
+        } catch (NumberFormatException notWrittenByASink) {
+            return null;
+        }
     }
 }

@@ -3,6 +3,7 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.settings.ConversionSettings;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.Journal;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
@@ -10,9 +11,55 @@ import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.plugin.PluginContext;
 
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** What the runtime gives a task. */
-record HostedTaskContext(TaskGroup group, int index, long epoch) implements TaskContext {
+final class HostedTaskContext implements TaskContext {
+    private final TaskGroup group;
+    private final int index;
+    private final long epoch;
+    private final String brokerId;
+    private final Map<String, String> qualifiedTopics = new ConcurrentHashMap<>();
+
+    /** Creates a context. With an empty {@code brokerId}, names are not qualified. */
+    HostedTaskContext(TaskGroup group, int index, long epoch, String brokerId) {
+        this.group = group;
+        this.index = index;
+        this.epoch = epoch;
+        this.brokerId = brokerId;
+    }
+
+    /** Notes the ids of the topics that the task reads from now on. */
+    void reads(List<SinkReader> readers) {
+        qualifiedTopics.clear();
+        for (SinkReader reader : readers) {
+            Topic topic = reader.partition().topic();
+            qualifiedTopics.put(
+                    topic.name(), topic.name() + "@" + BrokerIdentity.shorten(topic.id()));
+        }
+    }
+
+    @Override
+    public String qualifiedName() {
+        return brokerId.isEmpty() ? connector() : connector() + "@" + brokerId;
+    }
+
+    @Override
+    public String qualifiedTopic(String topic) {
+        return brokerId.isEmpty() ? topic : qualifiedTopics.getOrDefault(topic, topic);
+    }
+
+    @Override
+    public int index() {
+        return index;
+    }
+
+    @Override
+    public long epoch() {
+        return epoch;
+    }
+
     @Override
     public PluginContext plugin() {
         return group.plugin();

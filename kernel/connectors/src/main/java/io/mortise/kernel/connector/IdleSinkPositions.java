@@ -92,7 +92,11 @@ final class IdleSinkPositions {
                 group,
                 () -> {
                     long epoch = group.context(0).epoch();
-                    return TaskGroup.await(new SinkPositions(group).write(epoch, next));
+                    var positions = new SinkPositions(group);
+                    return TaskGroup.await(
+                            keptThere()
+                                    ? positions.noteTopics(next)
+                                    : positions.write(epoch, next));
                 });
     }
 

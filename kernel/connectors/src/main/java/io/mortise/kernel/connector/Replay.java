@@ -16,13 +16,24 @@ import java.util.List;
  * rejected once more lies behind them.
  */
 final class Replay {
-    private final List<Partition> partitions = new ArrayList<>();
-    private final List<Long> ends = new ArrayList<>();
+    private final List<Partition> partitions;
+    private final List<Long> ends;
 
     /**
      * @throws RefusedException the topic is not open now
      */
     Replay(Topic topic) {
+        partitions = partitionsOf(topic);
+        ends = partitions.stream().map(Partition::lastStableOffset).toList();
+    }
+
+    /**
+     * Returns all partitions of a topic.
+     *
+     * @throws RefusedException if one of them is not open
+     */
+    static List<Partition> partitionsOf(Topic topic) {
+        List<Partition> partitions = new ArrayList<>();
         for (int i = 0; i < topic.partitionCount(); i++) {
             Partition partition = topic.partition(i);
             if (partition == null) {
@@ -31,8 +42,8 @@ final class Replay {
                         "partition " + topic.name() + "-" + i + " is not open (yet)");
             }
             partitions.add(partition);
-            ends.add(partition.lastStableOffset());
         }
+        return partitions;
     }
 
     List<Partition> partitions() {

@@ -33,7 +33,8 @@ final class SinkBatch {
         bytes += sizeOf(record);
     }
 
-    private static long sizeOf(SinkRecord record) {
+    /** Estimates the memory that a record occupies. */
+    static long sizeOf(SinkRecord record) {
         byte[] key = record.key();
         byte[] value = record.value();
         long size =

@@ -5,6 +5,7 @@ package io.mortise.kernel.connector;
 import io.mortise.kernel.delivery.BlockingMessages;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.metadata.ConnectorDefinition;
+import io.mortise.kernel.position.Positions;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
@@ -146,18 +147,27 @@ final class SinkPositions {
      * @throws RefusedException one belongs to a deleted topic: going on there would skip records
      */
     CompletionStage<Void> requireSameTopics(
-            long epoch, List<Partition> partitions, Map<SinkPartition, Long> theirs) {
+            List<Partition> partitions, Map<SinkPartition, Long> theirs)
+            throws InterruptedException {
+        Positions store = group.services().positions();
+        Map<String, String> lasting = store.read(definition.tenant(), topicNotes());
+        // Release 0.4.0 stored the notes under the connector's own name.
         Map<String, String> noted =
-                group.services().positions().read(definition.tenant(), definition.name());
+                new HashMap<>(store.read(definition.tenant(), definition.name()));
+        noted.putAll(lasting);
         Map<SinkPartition, Position> fresh = new HashMap<>();
         for (Partition partition : partitions) {
             var name = new SinkPartition(partition.topic().name(), partition.index());
-            String text = noted.get(name.topic() + "-" + name.partition());
-            if (text != null && text.split(" ", -1)[1].equals(partition.topic().id().toString())) {
+            String key = name.topic() + "-" + name.partition();
+            String text = noted.get(key);
+            boolean same =
+                    text == null
+                            || text.split(" ", -1)[1].equals(partition.topic().id().toString());
+            if (same && lasting.containsKey(key)) {
                 continue;
             }
             long next = theirs.getOrDefault(name, 0L);
-            if (text != null && next > 0) {
+            if (!same && next > 0) {
                 throw new RefusedException(
                         Reason.OFFSET_OUT_OF_RANGE,
                         "topic "
@@ -168,7 +178,20 @@ final class SinkPositions {
             }
             fresh.put(name, new Position(next, partition.leaderEpoch()));
         }
-        return fresh.isEmpty() ? CompletableFuture.completedFuture(null) : write(epoch, fresh);
+        return fresh.isEmpty() ? CompletableFuture.completedFuture(null) : noteTopics(fresh);
+    }
+
+    /**
+     * Notes the topics that the other system's positions belong to. Like those positions, the notes
+     * outlive the connector.
+     */
+    CompletionStage<Void> noteTopics(Map<SinkPartition, Position> positions)
+            throws InterruptedException {
+        return write(topicNotes(), group.epoch(topicNotes()), positions);
+    }
+
+    private String topicNotes() {
+        return definition.name() + "/topics";
     }
 
     private @Nullable Topic topic(String name) {
@@ -181,6 +204,11 @@ final class SinkPositions {
      * @param epoch of the task that writes them
      */
     CompletionStage<Void> write(long epoch, Map<SinkPartition, Position> positions) {
+        return write(definition.name(), epoch, positions);
+    }
+
+    private CompletionStage<Void> write(
+            String name, long epoch, Map<SinkPartition, Position> positions) {
         Map<String, String> texts = new HashMap<>();
         positions.forEach(
                 (partition, position) -> {
@@ -191,9 +219,7 @@ final class SinkPositions {
                                 text(position, topic));
                     }
                 });
-        return group.services()
-                .positions()
-                .write(definition.tenant(), definition.name(), epoch, texts);
+        return group.services().positions().write(definition.tenant(), name, epoch, texts);
     }
 
     private static String text(Position position, Topic topic) {

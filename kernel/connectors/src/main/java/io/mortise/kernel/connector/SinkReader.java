@@ -11,6 +11,7 @@ import io.mortise.kernel.record.RecordCursor;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.connector.RetriableException;
+import io.mortise.spi.connector.SinkConnector.RetainedClear;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.record.Header;
@@ -39,7 +40,7 @@ import java.util.Map;
  */
 final class SinkReader {
     private static final Logger LOG = LoggerFactory.getLogger(SinkReader.class);
-    private static final int FETCH_BYTES = 1 << 20;
+    static final int FETCH_BYTES = 1 << 20;
     private static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
 
     private final Partition partition;
@@ -50,11 +51,13 @@ final class SinkReader {
             new Decompressor(ByteBufAllocator.DEFAULT, MAX_DECOMPRESSED_BYTES);
     private final @Nullable DeadLetters letters;
     private final SinkPartition name;
+    private final RetainedClear retainedClear;
 
     /** Read, and not in a batch yet; from {@link #taken} on. */
     private final List<SinkRecord> waiting = new ArrayList<>();
 
     private int taken;
+    private long waitingBytes;
 
     /** Of the records of transactions that were read and are not safe: their markers, by offset. */
     private final Map<Long, Long> markers = new LinkedHashMap<>();
@@ -77,10 +80,22 @@ final class SinkReader {
             Scheduler scheduler,
             LogPosition position,
             @Nullable DeadLetters letters) {
+        this(partition, byOffset, scheduler, position, letters, RetainedClear.DELIVER, FETCH_BYTES);
+    }
+
+    SinkReader(
+            Partition partition,
+            boolean byOffset,
+            Scheduler scheduler,
+            LogPosition position,
+            @Nullable DeadLetters letters,
+            RetainedClear retainedClear,
+            int fetchBytes) {
+        this.retainedClear = retainedClear;
         this.partition = partition;
         this.log =
                 new BlockingMessages(
-                        partition, byOffset, scheduler, position, FETCH_BYTES, this::lost);
+                        partition, byOffset, scheduler, position, fetchBytes, this::lost);
         this.letters = letters;
         this.name = new SinkPartition(partition.topic().name(), partition.index());
         this.safe = log.position();
@@ -123,29 +138,53 @@ final class SinkReader {
      * @throws ReadRefusedException the partition cannot be read now
      */
     boolean take(SinkBatch batch) throws ReadRefusedException, IOException {
-        if (taken == waiting.size()) {
-            waiting.clear();
-            taken = 0;
-            if (log.position().offset() >= log.end()) {
-                return false;
-            }
-            read(batch);
-        } else {
-            while (taken < waiting.size() && !batch.full()) {
-                hand(waiting.get(taken++), batch);
-            }
+        if (needsRead()) {
+            read();
+        } else if (!hasNext()) {
+            return false;
+        }
+        while (hasNext() && !batch.full()) {
+            batch.add(next());
         }
         return true;
     }
 
-    private void hand(SinkRecord record, SinkBatch batch) {
-        batch.add(record);
-        lastHanded = record.offset();
+    /** Returns true if a decoded record is waiting. */
+    boolean hasNext() {
+        return taken < waiting.size();
     }
 
-    private void read(SinkBatch batch) throws ReadRefusedException, IOException {
+    /** Returns true if no decoded record is waiting, but the log has more. */
+    boolean needsRead() {
+        return !hasNext() && log.position().offset() < log.end();
+    }
+
+    /** Returns the timestamp of the record that {@link #next} will return. */
+    long nextTimestamp() {
+        return waiting.get(taken).timestampMillis();
+    }
+
+    /** Returns the memory held by decoded records. */
+    long waitingBytes() {
+        return waitingBytes;
+    }
+
+    /** Hands over the next waiting record. */
+    SinkRecord next() {
+        SinkRecord record = waiting.get(taken++);
+        lastHanded = record.offset();
+        if (!hasNext()) {
+            waiting.clear();
+            taken = 0;
+            waitingBytes = 0;
+        }
+        return record;
+    }
+
+    /** Reads from the log once, and decodes the records. */
+    void read() throws ReadRefusedException, IOException {
         try {
-            log.read((bytes, index, from, marker) -> decode(bytes, index, from, marker, batch));
+            log.read(this::decode);
         } catch (RefusedException e) {
             throw new ReadRefusedException(e);
         }
@@ -202,8 +241,7 @@ final class SinkReader {
         }
     }
 
-    private void decode(ByteBuf bytes, int index, long from, long marker, SinkBatch into)
-            throws IOException {
+    private void decode(ByteBuf bytes, int index, long from, long marker) throws IOException {
         boolean brokerBuilt = BatchFormat.brokerBuilt(bytes, index);
         ByteBuf plain =
                 BatchFormat.compression(bytes, index) == 0
@@ -214,7 +252,7 @@ final class SinkReader {
         }
         try {
             records.reset(bytes, index, plain, plain.readerIndex(), plain.writerIndex());
-            add(brokerBuilt, from, marker, into);
+            add(brokerBuilt, from, marker);
             if (records.malformed()) {
                 throw new IOException(unreadable(bytes, index, "malformed records"));
             }
@@ -232,27 +270,34 @@ final class SinkReader {
                 .writeBytes(bytes, index + BatchFormat.HEADER_BYTES, length);
     }
 
-    private void add(boolean brokerBuilt, long from, long marker, SinkBatch into) {
+    private void add(boolean brokerBuilt, long from, long marker) {
         while (records.next()) {
             if (records.offset() >= from) {
                 List<Header> found = headers(brokerBuilt);
                 String origin = letters == null ? partition.topic().name() : letters.origin(found);
-                if (origin != null) {
-                    SinkRecord record = record(origin, found);
+                RetainedClear handling =
+                        brokerBuilt && clearsRetained() ? retainedClear : RetainedClear.DELIVER;
+                boolean skipped =
+                        handling == RetainedClear.SKIP
+                                || (handling == RetainedClear.TOMBSTONE && records.keyLength() < 0);
+                if (origin != null && !skipped) {
+                    SinkRecord record = record(origin, found, handling == RetainedClear.TOMBSTONE);
                     if (marker >= 0) {
                         markers.put(record.offset(), marker);
                     }
-                    if (into.full()) {
-                        waiting.add(record);
-                    } else {
-                        hand(record, into);
-                    }
+                    waiting.add(record);
+                    waitingBytes += SinkBatch.sizeOf(record);
                 }
             }
         }
     }
 
-    private SinkRecord record(String origin, List<Header> found) {
+    private boolean clearsRetained() {
+        return records.valueLength() == 0
+                && headers(false).stream().anyMatch(it -> it.name().equals(HeaderNames.RETAINED));
+    }
+
+    private SinkRecord record(String origin, List<Header> found, boolean tombstone) {
         return new SinkRecord(
                 origin,
                 partition.topic().name(),
@@ -260,7 +305,7 @@ final class SinkReader {
                 records.offset(),
                 records.timestampMillis(),
                 bytes(records.keyIndex(), records.keyLength()),
-                bytes(records.valueIndex(), records.valueLength()),
+                tombstone ? null : bytes(records.valueIndex(), records.valueLength()),
                 found);
     }
 

@@ -14,6 +14,8 @@ import io.mortise.spi.broker.RetentionHold;
 import io.mortise.spi.broker.RetentionHold.Policy;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkConnector.RetainedClear;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,10 +39,17 @@ import java.util.concurrent.TimeUnit;
 final class SinkReaders implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SinkReaders.class);
 
+    /** The bytes that are read ahead for a merge, divided among the partitions. */
+    private static final int MERGE_BYTES = 4 << 20;
+
+    private static final int MIN_FETCH_BYTES = 16 << 10;
+
     private final TaskGroup group;
     private final TaskThread thread;
     private final boolean keptHere;
     private final boolean byOffset;
+    private final boolean merged;
+    private final RetainedClear retainedClear;
     private final int mostRecords;
     private final long lingerNanos;
     private final List<SinkReader> readers = new ArrayList<>();
@@ -48,6 +58,9 @@ final class SinkReaders implements AutoCloseable {
     private final List<RetentionHold> holds = new ArrayList<>();
 
     private final List<Registration> registrations = new ArrayList<>();
+
+    /** One for each topic if partitions are merged, otherwise one for each partition. */
+    private final List<PartitionMerge> turns = new ArrayList<>();
 
     /** Whose turn it is. */
     private int next;
@@ -62,6 +75,9 @@ final class SinkReaders implements AutoCloseable {
         this.thread = thread;
         this.keptHere = keptHere;
         this.byOffset = byOffset;
+        var connector = (SinkConnector) group.connector();
+        this.merged = connector.replacesRows(group.settings().connector());
+        this.retainedClear = connector.retainedClear(group.settings().connector());
         Settings broker = group.settings().broker();
         this.mostRecords = (int) broker.integer(ConnectorSettings.BATCH_RECORDS);
         this.lingerNanos =
@@ -80,6 +96,14 @@ final class SinkReaders implements AutoCloseable {
             Map<SinkPartition, LogPosition> positions,
             @Nullable DeadLetters of) {
         List<SinkReader> added = new ArrayList<>();
+        Map<Object, List<SinkReader>> together = new LinkedHashMap<>();
+        int fetchBytes =
+                merged
+                        ? Math.clamp(
+                                MERGE_BYTES / partitions.size(),
+                                MIN_FETCH_BYTES,
+                                SinkReader.FETCH_BYTES)
+                        : SinkReader.FETCH_BYTES;
         for (Partition partition : partitions) {
             LogPosition position = position(partition, positions);
             var reader =
@@ -88,7 +112,12 @@ final class SinkReaders implements AutoCloseable {
                             byOffset || of != null,
                             group.services().scheduler(),
                             position,
-                            of);
+                            of,
+                            retainedClear,
+                            fetchBytes);
+            together.computeIfAbsent(
+                            merged ? reader.name().topic() : reader.name(), _ -> new ArrayList<>())
+                    .add(reader);
             added.add(reader);
             readers.add(reader);
             holds.add(partition.hold(reader.neededFrom(), Policy.DROP_OLDEST, this::overtaken));
@@ -96,6 +125,7 @@ final class SinkReaders implements AutoCloseable {
                     partition.onAdvance(
                             Visibility.COMMITTED, Runnable::run, moved -> thread.wake()));
         }
+        together.values().forEach(it -> turns.add(new PartitionMerge(it)));
         return added;
     }
 
@@ -171,10 +201,10 @@ final class SinkReaders implements AutoCloseable {
     private void fill(SinkBatch batch) throws RetriableException, IOException {
         thread.drainWakes();
         int atEnd = 0;
-        while (!batch.full() && atEnd < readers.size()) {
-            atEnd = readers.get(next).take(batch) ? 0 : atEnd + 1;
+        while (!batch.full() && atEnd < turns.size()) {
+            atEnd = turns.get(next).take(batch) ? 0 : atEnd + 1;
             if (!batch.full()) {
-                next = (next + 1) % readers.size();
+                next = (next + 1) % turns.size();
             }
         }
     }

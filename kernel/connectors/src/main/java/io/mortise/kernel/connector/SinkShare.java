@@ -14,8 +14,9 @@ import java.util.List;
  *
  * @param index of the task
  * @param count of tasks
+ * @param wholeTopics whether all partitions of a topic belong to one task
  */
-record SinkShare(SinkTopics topics, int index, int count) {
+record SinkShare(SinkTopics topics, int index, int count, boolean wholeTopics) {
     /**
      * Partitions that there are now.
      *
@@ -40,7 +41,7 @@ record SinkShare(SinkTopics topics, int index, int count) {
             }
             int partitions = topic == null ? 0 : topic.partitionCount();
             for (int partition = 0; partition < partitions; partition++) {
-                if ((first + partition) % count == index) {
+                if ((wholeTopics ? first : (first + partition) % count) == index) {
                     Partition open = topic.partition(partition);
                     if (open == null) {
                         opening = true;

@@ -17,7 +17,6 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
-import io.mortise.spi.connector.TaskContext;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +37,7 @@ final class SinkWork implements TaskThread.Work {
 
     private final TaskGroup group;
     private final ConnectorDefinition definition;
-    private final TaskContext context;
+    private final HostedTaskContext context;
     private final TaskThread thread;
     private final @Nullable DeadLetters letters;
     private final SinkProgress progress;
@@ -52,6 +51,7 @@ final class SinkWork implements TaskThread.Work {
     private final @Nullable PositionWriter keeper;
 
     private final boolean byOffset;
+    private final boolean replacesRows;
 
     private SinkReaders readers;
 
@@ -63,7 +63,7 @@ final class SinkWork implements TaskThread.Work {
     SinkWork(
             TaskGroup group,
             SinkConnector connector,
-            TaskContext context,
+            HostedTaskContext context,
             TaskThread thread,
             @Nullable DeadLetters letters,
             SinkProgress progress) {
@@ -73,7 +73,13 @@ final class SinkWork implements TaskThread.Work {
         this.thread = thread;
         this.letters = letters;
         this.progress = progress;
-        this.share = new SinkShare(group.sinkTopics(), context.index(), context.count());
+        this.share =
+                new SinkShare(
+                        group.sinkTopics(),
+                        context.index(),
+                        context.count(),
+                        connector.needsWholeTopics(context.settings()));
+        this.replacesRows = connector.replacesRows(context.settings());
         this.kept = connector.keepsPositions(context.settings()) ? null : new SinkPositions(group);
         this.keeper =
                 kept == null ? null : new PositionWriter(kept, definition.name(), context.epoch());
@@ -144,9 +150,10 @@ final class SinkWork implements TaskThread.Work {
                             : opened.add(replay.partitions(), positions, letters);
             opened.add(partitions, positions, null);
             progress.reads(opened.all());
+            context.reads(opened.all());
             thread.running();
             while (!thread.stopping() && progress.replay() == replay && isAll(partitions)) {
-                boolean moved = step();
+                boolean moved = step(replay != null);
                 if (replay != null && replay.over(dead)) {
                     progress.replayed(replay);
                 } else if (!moved) {
@@ -155,7 +162,29 @@ final class SinkWork implements TaskThread.Work {
                 }
             }
             settle(thread.call(task::finish));
+            if (kept == null && replacesRows && !dead.isEmpty()) {
+                storePositions(dead);
+            }
         }
+    }
+
+    /** Moves the other system's positions past the letters that the task did not receive. */
+    private void storePositions(List<SinkReader> dead) throws Exception {
+        Map<SinkPartition, Long> next = new HashMap<>();
+        dead.forEach(reader -> next.put(reader.name(), reader.position().offset()));
+        thread.call(
+                () -> {
+                    task.moveTo(next);
+                    return true;
+                });
+    }
+
+    private List<SinkRecord> withoutSuperseded(List<SinkRecord> records) throws Exception {
+        if (!replacesRows || letters == null) {
+            return records;
+        }
+        var superseded = new SupersededLetters(group, record -> conversion.rowKey(task, record));
+        return thread.call(() -> superseded.reject(records, letters, progress.rejected()));
     }
 
     /** Connects, and finds where to go on. */
@@ -170,8 +199,7 @@ final class SinkWork implements TaskThread.Work {
                     () ->
                             TaskGroup.await(
                                     new SinkPositions(group)
-                                            .requireSameTopics(
-                                                    context.epoch(), partitions, theirs)));
+                                            .requireSameTopics(partitions, theirs)));
         }
         Map<SinkPartition, LogPosition> positions =
                 new HashMap<>(kept == null ? Map.of() : kept.resume(partitions, byOffset));
@@ -191,12 +219,14 @@ final class SinkWork implements TaskThread.Work {
     }
 
     /** Carries what there is, up to a batch; false if there was nothing. */
-    private boolean step() throws Exception {
+    private boolean step(boolean replaying) throws Exception {
         List<SinkRecord> records = readers.gather().records();
         if (!records.isEmpty()) {
             long before = progress.counts().rejected();
-            inDoubt = records;
-            put(records);
+            inDoubt = replaying ? withoutSuperseded(records) : records;
+            if (!inDoubt.isEmpty()) {
+                put(inDoubt);
+            }
             inDoubt = List.of();
             progress.counts().carried(records.size() - (progress.counts().rejected() - before));
         }

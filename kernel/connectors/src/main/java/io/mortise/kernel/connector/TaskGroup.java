@@ -11,12 +11,12 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.SourceConnector;
-import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.plugin.PluginContext;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -31,13 +31,14 @@ final class TaskGroup implements AutoCloseable {
     private final ConnectorSettings.Checked settings;
     private final PluginContext plugin;
     private final ConnectorServices services;
+    private final BrokerIdentity identity;
     private final int count;
     private final Runnable anew;
     private final MeteredScope metrics;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** 0: none was asked for yet; under {@link #lock}. */
-    private long epoch;
+    /** The epochs by the name of the positions that they fence. Guarded by {@link #lock}. */
+    private final Map<String, Long> epochs = new HashMap<>();
 
     /**
      * @param anew ends all of them and begins new ones; returns at once
@@ -48,12 +49,14 @@ final class TaskGroup implements AutoCloseable {
             ConnectorSettings.Checked settings,
             PluginContext plugin,
             ConnectorServices services,
+            BrokerIdentity identity,
             Runnable anew) {
         this.definition = definition;
         this.connector = connector;
         this.settings = settings;
         this.plugin = plugin;
         this.services = services;
+        this.identity = identity;
         this.count = count((int) settings.broker().integer(ConnectorSettings.TASKS));
         this.anew = anew;
         this.metrics = services.metrics().scope();
@@ -134,15 +137,19 @@ final class TaskGroup implements AutoCloseable {
      *
      * @throws RefusedException that cannot be done now
      */
-    TaskContext context(int index) throws InterruptedException {
-        return new HostedTaskContext(this, index, epoch());
+    HostedTaskContext context(int index) throws InterruptedException {
+        String name = definition.name();
+        return new HostedTaskContext(this, index, epoch(name), await(identity.idFor(name)));
     }
 
-    private long epoch() throws InterruptedException {
+    /** Returns the epoch with which these tasks write the positions of a name. Blocks. */
+    long epoch(String name) throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            if (epoch == 0) {
-                epoch = await(services.positions().begin(definition.tenant(), definition.name()));
+            Long epoch = epochs.get(name);
+            if (epoch == null) {
+                epoch = await(services.positions().begin(definition.tenant(), name));
+                epochs.put(name, epoch);
             }
             return epoch;
         } finally {

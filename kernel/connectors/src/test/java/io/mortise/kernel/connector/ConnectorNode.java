@@ -12,6 +12,8 @@ import io.mortise.kernel.delivery.OpenSecurity;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.Metadata.Change;
+import io.mortise.kernel.metadata.MetadataRecord.ConnectorPut;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.partition.LeadershipListener;
 import io.mortise.kernel.partition.LogHost;
@@ -319,6 +321,12 @@ final class ConnectorNode implements AutoCloseable {
                 runtime.create(
                         new ConnectorDefinition(
                                 name, TenantId.DEFAULT, PLUGIN, topics, settings, false)));
+    }
+
+    /** Defines a connector without storing the broker's id first, as release 0.4.0 did. */
+    void earlierConnector(String name, List<String> topics) {
+        var put = new ConnectorPut(name, TenantId.DEFAULT.name(), PLUGIN, topics, Map.of(), false);
+        done(metadata.change(_ -> new Change<>(List.of(put), name)));
     }
 
     ConnectorStatus await(String connector, ConnectorStatus.State state) {

@@ -11,6 +11,7 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Remedy;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.TopicId;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -196,6 +198,11 @@ public final class Positions {
     /** What a crash left open still has to be ended. */
     private static @Nullable ByteBuf forgotten(@Nullable PositionState state) {
         return state == null || state.producers.isEmpty() ? null : PositionEvents.emptied(state);
+    }
+
+    /** Returns the random id of the topic that stores the positions. Call {@link #begin} first. */
+    public TopicId id() {
+        return Objects.requireNonNull(services.topics().find(TenantId.DEFAULT, TOPIC)).id();
     }
 
     Scheduler scheduler() {

@@ -16,7 +16,9 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * What every sink does, whatever it writes to. An author extends it and says how to reach the other
@@ -62,6 +65,18 @@ public abstract class SinkConnectorTck extends ConnectorTck {
     /** One that the other system can never take; null if it takes whatever there is. */
     protected byte @Nullable [] unfit(long number) {
         return ("{\"id\":" + number + ",").getBytes(UTF_8);
+    }
+
+    /**
+     * Reads the fields of the record with a number from the other system, with a client of its own.
+     */
+    public interface SampleReader {
+        ValueSample read(long number) throws Exception;
+    }
+
+    /** Override it to have values compared. By default they are not. */
+    protected @Nullable SampleReader sampleReader() {
+        return null;
     }
 
     @Override
@@ -412,6 +427,33 @@ public abstract class SinkConnectorTck extends ConnectorTck {
                         .isTrue();
             } finally {
                 back(harness);
+            }
+        }
+    }
+
+    @TestFactory
+    final Stream<DynamicTest> valuesArriveExactlyOrAreRejected() {
+        return Stream.ofNullable(sampleReader())
+                .map(reader -> DynamicTest.dynamicTest("samples", () -> compareSamples(reader)));
+    }
+
+    private void compareSamples(SampleReader reader) throws Exception {
+        try (SinkHarness harness = tolerating("all");
+                SinkRun run = harness.task()) {
+            Map<Long, ValueSample> expected = new HashMap<>();
+            for (ValueSample sample :
+                    Stream.concat(ValueSample.VALID.stream(), ValueSample.EXTREME.stream())
+                            .toList()) {
+                long number = first() + expected.size();
+                harness.append(0, number, Long.toString(number), sample.toJson(number));
+                expected.put(number, sample);
+            }
+            run.finish();
+            run.rejected().forEach(it -> expected.remove(it.source().offset()));
+            assertThat(expected).as("accepted samples").containsValue(ValueSample.ORDINARY);
+            assertArrivedOnce(expected.keySet().stream().sorted().toList());
+            for (var sample : expected.entrySet()) {
+                assertThat(reader.read(sample.getKey())).isEqualTo(sample.getValue());
             }
         }
     }

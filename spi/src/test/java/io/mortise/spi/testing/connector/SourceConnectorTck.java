@@ -11,7 +11,10 @@ import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceRecord;
 
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,6 +24,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * What every source does, whatever it reads. An author extends it and says how to put something
@@ -48,6 +52,16 @@ public abstract class SourceConnectorTck extends ConnectorTck {
         byte[] value = record.value();
         Matcher id = ID.matcher(value == null ? "" : new String(value, UTF_8));
         return id.find() ? Long.parseLong(id.group(1)) : -1;
+    }
+
+    /** Puts an entry with a number and the fields of a sample into the other system. */
+    public interface SampleWriter {
+        void write(long number, ValueSample sample) throws Exception;
+    }
+
+    /** Override it to have values compared. By default they are not. */
+    protected @Nullable SampleWriter sampleWriter() {
+        return null;
     }
 
     @Override
@@ -223,6 +237,27 @@ public abstract class SourceConnectorTck extends ConnectorTck {
             give(range(FEW, 2 * FEW));
             bringAll(run, range(0, 2 * FEW));
             assertGuaranteed(harness, range(0, 2 * FEW));
+        }
+    }
+
+    @TestFactory
+    final Stream<DynamicTest> valuesArriveExactly() {
+        return Stream.ofNullable(sampleWriter())
+                .map(writer -> DynamicTest.dynamicTest("samples", () -> compareSamples(writer)));
+    }
+
+    private void compareSamples(SampleWriter writer) throws Exception {
+        try (SourceHarness harness = harness(settings());
+                SourceRun run = harness.task()) {
+            begin(run);
+            for (int i = 0; i < ValueSample.VALID.size(); i++) {
+                writer.write(first() + i, ValueSample.VALID.get(i));
+            }
+            bringAll(run, range(0, ValueSample.VALID.size()));
+            assertThat(harness.records())
+                    .filteredOn(it -> ofThisTest(number(it)))
+                    .map(it -> ValueSample.fromJson(it.value()))
+                    .isEqualTo(ValueSample.VALID);
         }
     }
 }

@@ -10,6 +10,8 @@ import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.SinkTask.RejectedRecord;
 import io.mortise.spi.connector.SinkTask.Rejections;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.IdentityHashMap;
@@ -104,5 +106,18 @@ public final class SinkConversion {
                 "record %s-%d offset %d: %s"
                         .formatted(
                                 record.topic(), record.partition(), record.offset(), unfit.why()));
+    }
+
+    /**
+     * Returns {@link SinkTask#rowKey} of the converted record, or null if the task would not get
+     * it.
+     */
+    public @Nullable Object rowKey(SinkTask task, SinkRecord record) {
+        try {
+            SinkRecord converted = conversion.isNone() ? record : conversion.toSink(record);
+            return converted == null ? null : task.rowKey(converted);
+        } catch (UnfitRecordException e) {
+            return null;
+        }
     }
 }

@@ -33,6 +33,7 @@ final class CastTransform implements Transform {
     private final Side side;
     private final Map<String, Type> fields = new LinkedHashMap<>();
     private final @Nullable Type whole;
+    private final TypeChange types;
 
     private enum Type {
         INT8,
@@ -62,6 +63,7 @@ final class CastTransform implements Transform {
 
     CastTransform(Side side, Settings settings) {
         this.side = side;
+        this.types = TypeChange.drop(side, fields.keySet());
         List<String> spec = settings.list("spec");
         whole =
                 spec.size() == 1 && !spec.getFirst().contains(":")
@@ -74,6 +76,7 @@ final class CastTransform implements Transform {
 
     @Override
     public boolean apply(TransformedRecord record) {
+        types.apply(record);
         if (whole != null) {
             JsonNode node = record.get(side);
             record.set(side, node == null ? null : cast(side.text(), node, whole));

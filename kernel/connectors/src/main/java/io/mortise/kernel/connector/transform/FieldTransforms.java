@@ -15,10 +15,13 @@ import io.mortise.spi.connector.Settings;
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Transforms that change which fields a key or value has. */
 final class FieldTransforms {
@@ -80,7 +83,20 @@ final class FieldTransforms {
         Set<String> include = new HashSet<>(settings.list("include"));
         Set<String> exclude = new HashSet<>(settings.list("exclude"));
         Map<String, String> renames = Pairs.of("renames", settings.list("renames"));
+        Predicate<String> stays =
+                name -> !exclude.contains(name) && (include.isEmpty() || include.contains(name));
+        TypeChange types =
+                TypeChange.move(
+                        side,
+                        path ->
+                                stays.test(path.getFirst())
+                                        ? prepend(
+                                                renames.getOrDefault(
+                                                        path.getFirst(), path.getFirst()),
+                                                path.subList(1, path.size()))
+                                        : List.of());
         return record -> {
+            types.apply(record);
             ObjectNode object = record.object(side);
             if (object == null) {
                 return true;
@@ -88,7 +104,7 @@ final class FieldTransforms {
             ObjectNode next = NODES.objectNode();
             for (Map.Entry<String, JsonNode> field : object.properties()) {
                 String name = field.getKey();
-                if (!exclude.contains(name) && (include.isEmpty() || include.contains(name))) {
+                if (stays.test(name)) {
                     next.set(renames.getOrDefault(name, name), field.getValue());
                 }
             }
@@ -101,7 +117,9 @@ final class FieldTransforms {
     static Transform mask(Side side, Settings settings) {
         List<String> fields = settings.list("fields");
         String replacement = settings.all().get("replacement");
+        TypeChange types = TypeChange.drop(side, fields);
         return record -> {
+            types.apply(record);
             ObjectNode object = record.object(side);
             if (object == null) {
                 return true;
@@ -140,7 +158,9 @@ final class FieldTransforms {
     /** Fields of fields become fields with long names. */
     static Transform flatten(Side side, Settings settings) {
         String delimiter = settings.text("delimiter");
+        TypeChange types = TypeChange.move(side, path -> List.of(String.join(delimiter, path)));
         return record -> {
+            types.apply(record);
             ObjectNode object = record.object(side);
             if (object != null) {
                 ObjectNode flat = NODES.objectNode();
@@ -168,7 +188,15 @@ final class FieldTransforms {
                 settings.text("field.syntax.version").equals("V2")
                         ? FieldPath.parse(settings.text("field"))
                         : List.of(settings.text("field"));
+        TypeChange types =
+                TypeChange.move(
+                        side,
+                        it ->
+                                Collections.indexOfSubList(it, path) == 0
+                                        ? it.subList(path.size(), it.size())
+                                        : List.of());
         return record -> {
+            types.apply(record);
             ObjectNode object = record.object(side);
             if (object != null) {
                 JsonNode found = FieldPath.find(object, path);
@@ -181,7 +209,9 @@ final class FieldTransforms {
     /** The whole becomes one field. */
     static Transform hoist(Side side, Settings settings) {
         String field = settings.text("field");
+        TypeChange types = TypeChange.move(side, path -> prepend(field, path));
         return record -> {
+            types.apply(record);
             JsonNode whole = record.get(side);
             record.set(
                     side, NODES.objectNode().set(field, whole == null ? NODES.nullNode() : whole));
@@ -205,5 +235,9 @@ final class FieldTransforms {
             record.set(Side.KEY, key);
             return true;
         };
+    }
+
+    private static List<String> prepend(String name, List<String> path) {
+        return Stream.concat(Stream.of(name), path.stream()).toList();
     }
 }

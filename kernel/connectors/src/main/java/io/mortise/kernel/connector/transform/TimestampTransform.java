@@ -8,10 +8,12 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
+import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.Settings;
 
 import java.text.ParseException;
 import java.text.SimpleDateFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.TimeZone;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,7 @@ final class TimestampTransform implements Transform {
     private final String field;
     private final String target;
     private final TimeUnit unit;
+    private final TypeChange types;
 
     /** Empty: there is none. As Kafka's transform reads it. */
     private final String pattern;
@@ -39,6 +42,13 @@ final class TimestampTransform implements Transform {
         field = settings.text("field");
         target = settings.text("target.type");
         unit = TimeUnit.valueOf(settings.text("unix.precision").toUpperCase(Locale.ROOT));
+        types =
+                switch (target) {
+                    case "Date" -> TypeChange.set(side, field, FieldType.Kind.DATE);
+                    case "Time" -> TypeChange.set(side, field, FieldType.Kind.TIME);
+                    case "Timestamp" -> TypeChange.set(side, field, FieldType.Kind.TIMESTAMP);
+                    default -> TypeChange.drop(side, List.of(field));
+                };
         pattern = settings.text("format");
         format = new SimpleDateFormat(pattern, Locale.ROOT);
         format.setTimeZone(TimeZone.getTimeZone("UTC"));
@@ -58,6 +68,7 @@ final class TimestampTransform implements Transform {
         if (object != null) {
             object.set(field, convert(object.path(field)));
             record.set(side, object);
+            types.apply(record);
         }
         return true;
     }

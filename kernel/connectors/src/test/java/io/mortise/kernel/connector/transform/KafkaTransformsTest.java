@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.record.Header;
@@ -148,6 +149,8 @@ class KafkaTransformsTest {
         }
         Map<String, String> headers = new TreeMap<>();
         record.headers().forEach(it -> headers.put(it.name(), text(it.value())));
+        headers.remove(FieldTypes.HEADER); // Kafka Connect has the types in its schemas.
+
         return "%s %s %s %s"
                 .formatted(record.topic(), text(record.key()), text(record.value()), headers);
     }

@@ -60,6 +60,27 @@ final class JdbcSinkConnector implements SinkConnector {
 
     @Override
     public SinkTask task(TaskContext context) {
+        // A task connects only when its topics exist, but a missing driver is reported at once.
+        SinkSettings.of(context.settings()).connection().requireDriver(drivers);
         return new JdbcSinkTask(drivers, context);
+    }
+
+    @Override
+    public boolean replacesRows(Settings settings) {
+        SinkSettings sink = SinkSettings.of(settings);
+        return sink.upsert() || sink.deleteEnabled();
+    }
+
+    @Override
+    public boolean needsWholeTopics(Settings settings) {
+        SinkSettings sink = SinkSettings.of(settings);
+        return sink.upsert() && sink.keyMode() == SinkSettings.KeyMode.RECORD_VALUE;
+    }
+
+    @Override
+    public RetainedClear retainedClear(Settings settings) {
+        return SinkSettings.of(settings).deleteEnabled()
+                ? RetainedClear.TOMBSTONE
+                : RetainedClear.SKIP;
     }
 }

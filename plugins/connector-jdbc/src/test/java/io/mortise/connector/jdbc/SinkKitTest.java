@@ -6,12 +6,16 @@ import io.mortise.connector.jdbc.TestDatabase.Kind;
 import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
+import io.mortise.spi.testing.connector.ValueSample;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,7 +35,9 @@ class SinkKitTest {
         @BeforeEach
         void prepare() throws Exception {
             database = TestDatabase.of(kind);
-            database.execute("CREATE TABLE IF NOT EXISTS kit (id bigint, text varchar(100))");
+            database.execute(
+                    "CREATE TABLE IF NOT EXISTS kit (id bigint, text varchar(100), amount double"
+                            + " precision)");
         }
 
         @Override
@@ -52,6 +58,20 @@ class SinkKitTest {
             return database.rows("SELECT id FROM kit WHERE id IS NOT NULL").stream()
                     .map(Long::valueOf)
                     .toList();
+        }
+
+        @Override
+        protected SampleReader sampleReader() {
+            return number -> {
+                try (Connection connection = database.connect();
+                        Statement select = connection.createStatement();
+                        ResultSet row =
+                                select.executeQuery(
+                                        "SELECT text, amount FROM kit WHERE id = " + number)) {
+                    row.next();
+                    return new ValueSample(row.getString(1), row.getBigDecimal(2));
+                }
+            };
         }
 
         @Override

@@ -212,6 +212,7 @@ class SinkTest {
                     Map.entry(
                             "{\"n\":1,\"at\":\"2026-11-20T10:00:00.123456789\"}",
                             "digits of a second's fraction"),
+                    Map.entry("{\"n\":1,\"at\":\"2026-02-30T10:00:00\"}", "takes ISO 8601"),
                     Map.entry("[1]", "not a JSON object"),
                     Map.entry("{\"n\":1", "not JSON"));
 
@@ -493,6 +494,50 @@ class SinkTest {
             }
             assertThat(carrying.carry().rows("n")).containsExactly("1");
             assertThat(carrying.rejected()).hasSize(4);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void createdColumnsRoundNothing(Kind kind) throws Exception {
+        try (Carrying carrying =
+                new Carrying(
+                        kind, "", "auto.create=true", "auto.evolve=true", "errors.tolerance=all")) {
+            carrying.send("a", "{\"exact\":123456789012.345678,\"n\":1}")
+                    .send("b", "{\"n\":1.5}")
+                    .send("c", "{\"n\":9007199254740993}")
+                    .send("d", "{\"n\":0.10000000000000001}")
+                    .carry();
+            assertThat(carrying.rows("id, CAST(exact AS decimal(24,6))"))
+                    .containsExactly("a|123456789012.345678", "b|null", "d|null");
+            assertThat(carrying.rejected())
+                    .singleElement()
+                    .asString()
+                    .contains("cannot keep all digits", "round.values");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void debeziumsPlaceholderDoesNotReplaceAValue(Kind kind) throws Exception {
+        try (Carrying carrying =
+                new Carrying(kind, "id varchar(9) PRIMARY KEY, n int, body text NOT NULL")) {
+            carrying.send("a", "{\"n\":1,\"body\":\"large\"}")
+                    .send("a", "{\"n\":2,\"body\":\"__debezium_unavailable_value\"}")
+                    .carry();
+            assertThat(carrying.rows("n, body")).containsExactly("2|large");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTopicWithDotsIsExplained(Kind kind) throws Exception {
+        Map<String, String> settings = new HashMap<>(TestDatabase.of(kind).settings());
+        settings.putAll(Map.of("pk.fields", "id", "auto.create", "true"));
+        try (var harness = new SinkHarness(sink, "dots", settings, "site.public.orders");
+                SinkRun run = harness.task()) {
+            harness.append(0, 0, "1", "{}".getBytes(UTF_8));
+            assertThatThrownBy(run::finish).hasMessageContaining("table.name.format=${table}");
         }
     }
 }

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +35,9 @@ class SourceKitTest {
         @BeforeEach
         void prepare() throws Exception {
             database = TestDatabase.of(kind);
-            database.execute("CREATE TABLE IF NOT EXISTS given (id bigint PRIMARY KEY)");
+            database.execute(
+                    "CREATE TABLE IF NOT EXISTS given (id bigint PRIMARY KEY, text varchar(100),"
+                            + " amount decimal(30,6))");
         }
 
         @Override
@@ -53,10 +57,24 @@ class SourceKitTest {
         @Override
         protected void give(List<Long> numbers) throws Exception {
             database.execute(
-                    "INSERT INTO given VALUES "
+                    "INSERT INTO given (id) VALUES "
                             + numbers.stream()
                                     .map(it -> "(" + it + ")")
                                     .collect(Collectors.joining(",")));
+        }
+
+        @Override
+        protected SampleWriter sampleWriter() {
+            return (number, sample) -> {
+                try (Connection connection = database.connect();
+                        PreparedStatement insert =
+                                connection.prepareStatement("INSERT INTO given VALUES (?, ?, ?)")) {
+                    insert.setLong(1, number);
+                    insert.setString(2, sample.text());
+                    insert.setBigDecimal(3, sample.amount());
+                    insert.executeUpdate();
+                }
+            };
         }
 
         @Override

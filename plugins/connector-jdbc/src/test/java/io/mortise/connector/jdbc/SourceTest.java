@@ -285,4 +285,85 @@ class SourceTest {
             assertThat(harness.positions()).containsKey(quiet);
         }
     }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRowFromTheFutureHidesNoOthers(Kind kind) throws Exception {
+        TestDatabase database = TestDatabase.of(kind);
+        database.execute(
+                "CREATE TABLE "
+                        + table
+                        + " (id int PRIMARY KEY, at "
+                        + (kind == Kind.POSTGRESQL ? "timestamp" : "datetime")
+                        + "(6))",
+                "INSERT INTO " + table + " VALUES (1, '2020-01-01'), (2, '2999-01-01')");
+        try (SourceHarness harness =
+                        harness(database, "mode=timestamp", "timestamp.column.name=at");
+                SourceRun run = harness.task()) {
+            bring(run, 1);
+            database.execute("INSERT INTO " + table + " VALUES (3, CURRENT_TIMESTAMP(6))");
+            bring(run, 2);
+            assertThat(harness.records()).map(it -> text(it.key())).containsExactly("1", "3");
+        }
+    }
+
+    @Test
+    void theZoneOfTheTimeColumnCanBeSet() throws Exception {
+        TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
+        database.execute(
+                "CREATE TABLE " + table + " (id int PRIMARY KEY, at timestamp)",
+                "INSERT INTO "
+                        + table
+                        + " VALUES (1, now() AT TIME ZONE 'UTC' + interval '15 hours')");
+        try (SourceHarness harness =
+                        harness(
+                                database,
+                                "mode=timestamp",
+                                "timestamp.column.name=at",
+                                "db.timezone=+15:00");
+                SourceRun run = harness.task()) {
+            bring(run, 1);
+            assertThat(harness.records()).hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTransactionThatOutlastsTheDelayLosesNoRow(Kind kind) throws Exception {
+        TestDatabase database = TestDatabase.of(kind);
+        database.execute("CREATE TABLE " + table + " (id int PRIMARY KEY)");
+        try (Connection slow = database.connect();
+                Statement statement = slow.createStatement();
+                SourceHarness harness = harness(database, "timestamp.delay.interval.ms=1");
+                SourceRun run = harness.task()) {
+            slow.setAutoCommit(false);
+            statement.execute("INSERT INTO " + table + " VALUES (1)");
+            database.execute("INSERT INTO " + table + " VALUES (2)");
+            run.start();
+            for (int i = 0; i < 10; i++) {
+                assertThat(run.poll()).isEmpty();
+            }
+            slow.commit();
+            bring(run, 2);
+            assertThat(harness.records()).map(it -> text(it.key())).containsExactly("1", "2");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL", "MARIADB"})
+    void unusualValuesOfMySqlAreExact(Kind kind) throws Exception {
+        TestDatabase database = TestDatabase.of(kind);
+        database.execute(
+                "CREATE TABLE "
+                        + table
+                        + " (id int PRIMARY KEY, f float, b bit(64), z int zerofill, p point)",
+                "INSERT INTO " + table + " VALUES (1, 1234567, ~0, 42, POINT(1, 2))");
+        try (SourceHarness harness = harness(database);
+                SourceRun run = harness.task()) {
+            bring(run, 1);
+            assertThat(texts(harness))
+                    .containsExactly(
+                            "1={\"id\":1,\"f\":1234567,\"b\":18446744073709551615,\"z\":42,\"p\":\"AAAAAAEBAAAAAAAAAAAA8D8AAAAAAAAAQA==\"}");
+        }
+    }
 }

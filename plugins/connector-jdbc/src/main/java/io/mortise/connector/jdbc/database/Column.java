@@ -8,7 +8,8 @@ import java.util.List;
  * A column as the database describes it.
  *
  * @param type as the database writes it, e.g. {@code numeric(10,2)}
- * @param size characters of a text, digits of a decimal, bits of a whole number; 0: no limit
+ * @param size characters of a text, digits of a decimal, bits of a whole number or of the numbers
+ *     in JSON; 0: no limit
  * @param digits of a decimal's or a second's fraction
  * @param unsigned a whole number that is never negative
  * @param labels of an enum whose database would take others for something else

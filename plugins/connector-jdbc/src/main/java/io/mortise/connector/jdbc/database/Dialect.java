@@ -4,6 +4,7 @@ package io.mortise.connector.jdbc.database;
 
 import io.mortise.connector.jdbc.database.Column.Kind;
 import io.mortise.connector.jdbc.driver.DriverKind;
+import io.mortise.spi.connector.FieldType;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Properties;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -95,6 +97,19 @@ public abstract class Dialect {
     /** The part of an insert that says what becomes of a row that is there. */
     abstract String update(Table table, List<Column> columns, List<String> keys);
 
+    /** Returns a statement that sets columns of the row with a key. */
+    public final String updateRow(Table table, List<Column> columns, List<Column> keys) {
+        String key = quoted(keys.getFirst().name());
+        var assignments = new StringJoiner(", ").setEmptyValue(key + " = " + key);
+        columns.forEach(column -> assignments.add(quoted(column.name()) + " = ?"));
+        return "UPDATE "
+                + quotedTable(table.name())
+                + " SET "
+                + assignments
+                + " WHERE "
+                + keys.stream().map(this::equal).collect(Collectors.joining(" AND "));
+    }
+
     /** A statement that deletes the rows with these keys. */
     public final String delete(Table table, List<Column> keys, int rows) {
         String row = keys.stream().map(this::equal).collect(Collectors.joining(" AND ", "(", ")"));
@@ -154,7 +169,10 @@ public abstract class Dialect {
     abstract String createPositions();
 
     /** The type of a new column, as a statement has it. */
-    public abstract String type(Kind kind, boolean key);
+    public abstract String type(FieldType type, boolean key);
+
+    /** Returns the type for whole numbers beyond 64 bits. */
+    public abstract FieldType largeInteger();
 
     /** Part of ALTER TABLE that gives a column a type, which none but nullable ones are given. */
     public abstract String retype(String column, String type);
@@ -185,4 +203,56 @@ public abstract class Dialect {
     /** Sets what {@link #text} answered, to compare it with the column. */
     public abstract void bindText(
             PreparedStatement statement, int place, Column column, String text) throws SQLException;
+
+    /** Wraps an expression of a column's type so that its value reaches {@link #text} unchanged. */
+    public String selected(Column column, String expression) {
+        return expression;
+    }
+
+    /** Returns a query for the server's time: in UTC, and in the server's own zone. */
+    public abstract String currentTimes();
+
+    /** Returns the type that a source declares for a column. */
+    public FieldType fieldType(Column column) {
+        if (column.kind() == Kind.DECIMAL) {
+            return FieldType.decimal(column.size(), column.digits());
+        }
+        return FieldType.of(
+                switch (column.kind()) {
+                    case BOOLEAN -> FieldType.Kind.BOOLEAN;
+                    case INTEGER ->
+                            column.size() > 0
+                                            && column.size() + (column.unsigned() ? 1 : 0)
+                                                    <= Integer.SIZE
+                                    ? FieldType.Kind.INT32
+                                    : FieldType.Kind.INT64;
+                    case SINGLE -> FieldType.Kind.FLOAT32;
+                    case DOUBLE -> FieldType.Kind.FLOAT64;
+                    case BYTES -> FieldType.Kind.BYTES;
+                    case DATE -> FieldType.Kind.DATE;
+                    case TIME -> FieldType.Kind.TIME;
+                    case LOCAL_TIMESTAMP -> FieldType.Kind.LOCAL_TIMESTAMP;
+                    case TIMESTAMP -> FieldType.Kind.TIMESTAMP;
+                    case JSON -> FieldType.Kind.JSON;
+                    default ->
+                            column.type().equals("uuid")
+                                    ? FieldType.Kind.UUID
+                                    : FieldType.Kind.STRING;
+                });
+    }
+
+    /** A question to the database. */
+    public interface Query<T> {
+        T run() throws SQLException;
+    }
+
+    /**
+     * Starts to watch the transactions that are writing to a table now.
+     *
+     * @param from a quoted table, or a query in parentheses
+     * @param count counts the rows that are waiting to be read
+     * @return tells whether one of these transactions is still open
+     */
+    public abstract Query<Boolean> watchWriters(
+            Connection connection, String from, Query<Long> count) throws SQLException;
 }

@@ -6,6 +6,7 @@ import io.mortise.connector.jdbc.database.Column.Kind;
 import io.mortise.connector.jdbc.driver.DriverKind;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.FieldType;
 
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +111,7 @@ final class MySql extends Dialect {
                     1364, // no default
                     1366, // not in the character set, no number
                     1411, // not what a function takes
+                    1416, // not a geometry
                     1526, // no partition for the value
                     1644, // what a trigger raises
                     1690, // out of range
@@ -118,8 +120,12 @@ final class MySql extends Dialect {
 
     private static final String ZERO_DATE = "0000-00-00";
     private static final int NOT_NULL = 1048;
+    private static final String OUT_OF_RANGE = "22003";
     private static final String NEW = "mortise_new";
     private static final int BITS_PER_BYTE = 8;
+    private static final int MAX_PRECISION = 65;
+    private static final int MAX_SCALE = 30;
+    private static final int UNSIGNED_LONG_DIGITS = 20;
 
     private final DriverKind driver;
     private boolean mariadb;
@@ -250,6 +256,7 @@ final class MySql extends Dialect {
                 switch (kind) {
                     case TEXT -> (int) Math.min(Integer.MAX_VALUE, row.getLong(4));
                     case DECIMAL -> row.getInt(5);
+                    case JSON -> mariadbJson ? 0 : Double.SIZE;
                     case INTEGER -> bit ? row.getInt(5) : bits(row.getString(2));
                     default -> 0;
                 };
@@ -284,6 +291,17 @@ final class MySql extends Dialect {
             case "double" -> Kind.DOUBLE;
             case "char", "varchar", "tinytext", "text", "mediumtext", "longtext" -> Kind.TEXT;
             case "binary", "varbinary", "tinyblob", "blob", "mediumblob", "longblob" -> Kind.BYTES;
+            case "geometry",
+                    "point",
+                    "linestring",
+                    "polygon",
+                    "multipoint",
+                    "multilinestring",
+                    "multipolygon",
+                    "geometrycollection",
+                    "geomcollection",
+                    "vector" ->
+                    Kind.BYTES;
             case "date" -> Kind.DATE;
             case "time" -> Kind.TIME;
             case "datetime" -> Kind.LOCAL_TIMESTAMP;
@@ -395,6 +413,11 @@ final class MySql extends Dialect {
         switch (value) {
             case null -> statement.setNull(place, Types.VARCHAR);
             case Long number -> statement.setLong(place, number);
+            case Double number when !Double.isFinite(number) ->
+                    throw new SQLException(
+                            "column '" + column.name() + "' cannot store " + number, OUT_OF_RANGE);
+            case String digits when column.kind() == Kind.INTEGER ->
+                    statement.setBigDecimal(place, new BigDecimal(digits));
             case Double number -> statement.setDouble(place, number);
             case Boolean flag -> statement.setLong(place, flag ? 1 : 0);
             case byte[] bytes -> statement.setBytes(place, bytes);
@@ -457,14 +480,81 @@ final class MySql extends Dialect {
 
     /** Keys are told apart to the letter; an index takes 3072 bytes. */
     @Override
-    public String type(Kind kind, boolean key) {
-        return switch (kind) {
+    public String type(FieldType type, boolean key) {
+        if (type.array()) {
+            return "json";
+        }
+        return switch (type.kind()) {
             case BOOLEAN -> "boolean";
-            case INTEGER -> "bigint";
-            case DECIMAL -> "decimal(65,0)";
-            case DOUBLE -> "double";
-            case JSON -> "json";
+            case INT32 -> "int";
+            case INT64 -> "bigint";
+            case DECIMAL ->
+                    type.precision() == 0
+                                    || type.precision() > MAX_PRECISION
+                                    || type.scale() > MAX_SCALE
+                            ? "decimal(65,30)"
+                            : "decimal(" + type.precision() + "," + type.scale() + ")";
+            case FLOAT32 -> "float";
+            case FLOAT64 -> "double";
+            case UUID -> "char(36)";
+            case BYTES -> key ? "varbinary(255)" : "longblob";
+            case DATE -> "date";
+            case TIME, DURATION -> "time(6)";
+            case LOCAL_TIMESTAMP, TIMESTAMP -> "datetime(6)"; // a timestamp ends in 2038
+            case JSON, JSON_TEXT -> "json";
             default -> key ? "varchar(255) COLLATE utf8mb4_bin" : "longtext";
+        };
+    }
+
+    @Override
+    public FieldType largeInteger() {
+        return FieldType.decimal(MAX_PRECISION, 0);
+    }
+
+    @Override
+    public FieldType fieldType(Column column) {
+        if (column.type().equals("bit(64)")
+                || (column.unsigned() && column.type().startsWith("bigint"))) {
+            return FieldType.decimal(UNSIGNED_LONG_DIGITS, 0);
+        }
+        if (column.type().startsWith("year")) {
+            return FieldType.of(FieldType.Kind.INT32);
+        }
+        return column.kind() == Kind.TIME
+                ? FieldType.of(FieldType.Kind.DURATION)
+                : super.fieldType(column);
+    }
+
+    /**
+     * The server prints only six digits of a float. MySQL's driver garbles negative times, and
+     * MariaDB's moves times that do not exist in the broker's zone.
+     */
+    @Override
+    public String selected(Column column, String expression) {
+        boolean asText =
+                driver == DriverKind.MYSQL
+                        ? column.kind() == Kind.TIME
+                        : column.kind() == Kind.LOCAL_TIMESTAMP || column.kind() == Kind.TIMESTAMP;
+        if (asText) {
+            return "CAST(" + expression + " AS char)";
+        }
+        return column.kind() == Kind.SINGLE ? expression + " + 0e0" : expression;
+    }
+
+    @Override
+    public String currentTimes() {
+        return "SELECT NOW(6), CONVERT_TZ(NOW(6), '+00:00', @@global.time_zone)";
+    }
+
+    /** Looks for uncommitted rows, because listing transactions needs the PROCESS privilege. */
+    @Override
+    public Query<Boolean> watchWriters(Connection connection, String from, Query<Long> count) {
+        return () -> {
+            connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
+            long written = count.run();
+            connection.commit();
+            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            return written > count.run();
         };
     }
 
@@ -519,17 +609,27 @@ final class MySql extends Dialect {
     public @Nullable String text(ResultSet row, int place, Column column) throws SQLException {
         if (column.type().startsWith("bit")) {
             long bits = row.getLong(place);
-            return row.wasNull() ? null : Long.toString(bits);
+            return row.wasNull() ? null : Long.toUnsignedString(bits);
         }
         String text = row.getString(place);
-        if (text == null || text.startsWith(ZERO_DATE)) {
+        boolean dated =
+                column.kind() == Kind.DATE
+                        || column.kind() == Kind.LOCAL_TIMESTAMP
+                        || column.kind() == Kind.TIMESTAMP;
+        if (text == null || (dated && column.nullable() && text.startsWith(ZERO_DATE))) {
             return null;
         }
         return switch (column.kind()) {
+            case SINGLE -> shortest((float) Double.parseDouble(text));
             case LOCAL_TIMESTAMP -> text.replace(' ', 'T');
             case TIMESTAMP -> text.replace(' ', 'T') + "Z";
             default -> text;
         };
+    }
+
+    private static String shortest(float number) {
+        String text = Float.toString(number);
+        return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
     }
 
     @Override

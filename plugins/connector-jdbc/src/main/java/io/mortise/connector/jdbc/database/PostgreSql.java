@@ -5,6 +5,7 @@ package io.mortise.connector.jdbc.database;
 import io.mortise.connector.jdbc.database.Column.Characters;
 import io.mortise.connector.jdbc.database.Column.Kind;
 import io.mortise.connector.jdbc.driver.DriverKind;
+import io.mortise.spi.connector.FieldType;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,8 @@ import java.sql.Types;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
@@ -55,6 +58,11 @@ final class PostgreSql extends Dialect {
             "SELECT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = to_regclass(?) AND"
                     + " tgdeferrable)";
 
+    private static final String WRITERS =
+            "SELECT virtualtransaction FROM pg_locks WHERE relation = to_regclass(?) AND mode ="
+                + " 'RowExclusiveLock' AND database = (SELECT oid FROM pg_database WHERE datname ="
+                + " current_database())";
+
     private static final String TABLES =
             "SELECT relname FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition AND"
                     + " pg_table_is_visible(oid) AND relnamespace NOT IN"
@@ -83,6 +91,7 @@ final class PostgreSql extends Dialect {
 
     private static final int HEADER = 4; // of PostgreSQL's type modifiers
     private static final int MICROSECONDS = 6;
+    private static final int MAX_PRECISION = 1_000;
 
     @Override
     public DriverKind driver() {
@@ -102,6 +111,10 @@ final class PostgreSql extends Dialect {
         properties.setProperty("connectTimeout", Integer.toString(CONNECT_SECONDS));
         properties.setProperty("socketTimeout", Integer.toString(ANSWER_SECONDS));
         properties.setProperty("tcpKeepAlive", "true");
+        // Values would otherwise change their text once a statement is prepared on the server.
+        properties.setProperty(
+                "binaryTransferDisable",
+                "DATE,TIME,TIMETZ,TIMESTAMP,POINT,BOX,INT2_ARRAY,INT4_ARRAY,INT8_ARRAY,OID_ARRAY,FLOAT4_ARRAY,FLOAT8_ARRAY,VARCHAR_ARRAY,TEXT_ARRAY,BYTEA_ARRAY");
         properties.setProperty("ApplicationName", "mortise");
     }
 
@@ -299,15 +312,89 @@ final class PostgreSql extends Dialect {
     }
 
     @Override
-    public String type(Kind kind, boolean key) {
-        return switch (kind) {
-            case BOOLEAN -> "boolean";
-            case INTEGER -> "bigint";
-            case DECIMAL -> "numeric";
-            case DOUBLE -> "double precision";
-            case JSON -> "jsonb";
-            default -> "text";
-        };
+    public String type(FieldType type, boolean key) {
+        String element =
+                switch (type.kind()) {
+                    case BOOLEAN -> "boolean";
+                    case INT32 -> "integer";
+                    case INT64 -> "bigint";
+                    case DECIMAL ->
+                            type.precision() == 0 || type.precision() > MAX_PRECISION
+                                    ? "numeric"
+                                    : "numeric(" + type.precision() + "," + type.scale() + ")";
+                    case FLOAT32 -> "real";
+                    case FLOAT64 -> "double precision";
+                    case UUID -> "uuid";
+                    case BYTES -> "bytea";
+                    case DATE -> "date";
+                    case TIME -> "time";
+                    case DURATION, INTERVAL -> "interval";
+                    case LOCAL_TIMESTAMP -> "timestamp";
+                    case TIMESTAMP -> "timestamptz";
+                    case JSON, JSON_TEXT -> "jsonb";
+                    default -> "text";
+                };
+        return type.array() ? element + "[]" : element;
+    }
+
+    @Override
+    public FieldType largeInteger() {
+        return FieldType.of(FieldType.Kind.DECIMAL);
+    }
+
+    @Override
+    public FieldType fieldType(Column column) {
+        if (column.type().equals("oid")) {
+            return FieldType.of(FieldType.Kind.INT64);
+        }
+        if (column.kind() != Kind.ARRAY) {
+            return column.type().startsWith("interval")
+                    ? FieldType.of(FieldType.Kind.INTERVAL)
+                    : super.fieldType(column);
+        }
+        if (column.type().equals("box[]")) {
+            return FieldType.of(FieldType.Kind.STRING);
+        }
+        return FieldType.of(
+                        switch (column.type().replaceFirst("[(\\[].*", "")) {
+                            case "boolean" -> FieldType.Kind.BOOLEAN;
+                            case "smallint", "integer" -> FieldType.Kind.INT32;
+                            case "bigint" -> FieldType.Kind.INT64;
+                            case "real" -> FieldType.Kind.FLOAT32;
+                            case "double precision" -> FieldType.Kind.FLOAT64;
+                            case "numeric" -> FieldType.Kind.DECIMAL;
+                            case "uuid" -> FieldType.Kind.UUID;
+                            case "date" -> FieldType.Kind.DATE;
+                            default -> FieldType.Kind.STRING;
+                        })
+                .asArray();
+    }
+
+    /** The driver replaces the session's zone with the broker's, so the log's zone is used. */
+    @Override
+    public String currentTimes() {
+        return "SELECT now() AT TIME ZONE 'UTC', now() AT TIME ZONE"
+                + " current_setting('log_timezone')";
+    }
+
+    @Override
+    public Query<Boolean> watchWriters(Connection connection, String from, Query<Long> count)
+            throws SQLException {
+        Set<String> open = from.startsWith("(") ? Set.of() : writers(connection, from);
+        return () -> !open.isEmpty() && !Collections.disjoint(open, writers(connection, from));
+    }
+
+    private static Set<String> writers(Connection connection, String table) throws SQLException {
+        Set<String> transactions = new HashSet<>();
+        try (PreparedStatement select = connection.prepareStatement(WRITERS)) {
+            select.setString(1, table);
+            try (ResultSet rows = select.executeQuery()) {
+                while (rows.next()) {
+                    transactions.add(rows.getString(1));
+                }
+            }
+        }
+        return transactions;
     }
 
     @Override
@@ -360,6 +447,9 @@ final class PostgreSql extends Dialect {
     public @Nullable String text(ResultSet row, int place, Column column) throws SQLException {
         if (column.kind() == Kind.TIMESTAMP) {
             OffsetDateTime moment = row.getObject(place, OffsetDateTime.class);
+            if (OffsetDateTime.MAX.equals(moment) || OffsetDateTime.MIN.equals(moment)) {
+                return moment.getYear() > 0 ? "infinity" : "-infinity";
+            }
             return moment == null ? null : DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(moment);
         }
         String text = row.getString(place);

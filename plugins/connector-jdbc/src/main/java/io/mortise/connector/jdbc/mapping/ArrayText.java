@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mortise.connector.jdbc.database.Column;
 
 import java.io.IOException;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /** JSON arrays as PostgreSQL's arrays in text, and back (PostgreSQL's manual, 8.15). */
@@ -17,23 +19,34 @@ final class ArrayText {
 
     private ArrayText() {}
 
-    static String of(JsonNode array) {
+    /** Returns the text of an array. Its elements are Base64 if {@code binary} is true. */
+    static String of(JsonNode array, boolean binary) throws UnfitRecordException {
         StringBuilder text = new StringBuilder();
-        append(text, array);
+        append(text, array, binary);
         return text.toString();
     }
 
-    private static void append(StringBuilder text, JsonNode value) {
+    private static void append(StringBuilder text, JsonNode value, boolean binary)
+            throws UnfitRecordException {
         if (value.isArray()) {
             char before = '{';
             for (JsonNode element : value) {
                 text.append(before);
-                append(text, element);
+                append(text, element, binary);
                 before = ',';
             }
             text.append(value.isEmpty() ? "{}" : "}");
         } else if (value.isNull()) {
             text.append("NULL");
+        } else if (binary) {
+            try {
+                text.append("\\\\x")
+                        .append(
+                                HexFormat.of()
+                                        .formatHex(Base64.getDecoder().decode(value.asText())));
+            } catch (IllegalArgumentException e) {
+                throw new UnfitRecordException("an element of a binary array is not Base64");
+            }
         } else {
             String plain = value.isTextual() ? value.textValue() : value.toString();
             text.append('"').append(plain.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
@@ -44,7 +57,11 @@ final class ArrayText {
     static void write(JsonGenerator json, String text, Column column) throws IOException {
         boolean numbers = NUMBERS.matcher(column.type()).matches();
         boolean flags = column.type().startsWith("boolean");
-        int at = text.indexOf('{'); // bounds may stand before it
+        if (!text.startsWith("{") || column.type().equals("box[]")) {
+            json.writeString(text); // It has bounds of its own, or semicolons as separators.
+            return;
+        }
+        int at = 0;
         while (at < text.length()) {
             char c = text.charAt(at);
             if (c == '{') {

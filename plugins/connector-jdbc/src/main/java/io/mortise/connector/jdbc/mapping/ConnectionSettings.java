@@ -11,7 +11,10 @@ import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 
 import java.sql.SQLException;
+import java.time.DateTimeException;
+import java.time.ZoneId;
 import java.util.List;
+import java.util.Objects;
 
 /** Where the database is. */
 public record ConnectionSettings(String url, String user, String password) {
@@ -40,6 +43,17 @@ public record ConnectionSettings(String url, String user, String password) {
                                         + " jdbc:postgresql:"));
     }
 
+    static List<SettingFault> zoneFaults(Settings settings) {
+        try {
+            ZoneId.of(settings.text("db.timezone"));
+            return List.of();
+        } catch (DateTimeException e) {
+            return List.of(
+                    new SettingFault(
+                            "db.timezone", "is no time zone such as UTC, +02:00 or Europe/Berlin"));
+        }
+    }
+
     static ConnectionSettings of(Settings settings) {
         return new ConnectionSettings(
                 settings.text("connection.url").strip(),
@@ -50,6 +64,11 @@ public record ConnectionSettings(String url, String user, String password) {
     /** Connects. */
     public Database open(Drivers drivers) throws SQLException {
         return Database.open(drivers, url, user, password);
+    }
+
+    /** Throws a refusal that says how to install the driver if it is missing. */
+    public void requireDriver(Drivers drivers) {
+        drivers.lease(Objects.requireNonNull(Dialect.of(url)).driver()).close();
     }
 
     /** Connects and disconnects. */

@@ -7,9 +7,13 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
 import io.mortise.connector.jdbc.mapping.SinkSettings.KeyMode;
+import io.mortise.spi.connector.FieldType;
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.SinkRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -18,16 +22,20 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A record whose value is a JSON object.
  *
  * @param value null for a tombstone
+ * @param unchanged the fields that an update left as they were; {@code value} does not have them
  */
-public record Document(SinkRecord record, @Nullable JsonNode value) {
+public record Document(
+        SinkRecord record, @Nullable JsonNode value, FieldTypes types, List<String> unchanged) {
     private static final JsonMapper JSON =
             JsonMapper.builder()
                     .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -40,10 +48,10 @@ public record Document(SinkRecord record, @Nullable JsonNode value) {
      *
      * @throws UnfitRecordException it is no JSON object
      */
-    public static Document of(SinkRecord record) throws UnfitRecordException {
+    public static Document of(SinkRecord record, FieldTypes types) throws UnfitRecordException {
         byte[] value = record.value();
         if (value == null) {
-            return new Document(record, null);
+            return new Document(record, null, types, List.of());
         }
         JsonNode node;
         try {
@@ -60,7 +68,40 @@ public record Document(SinkRecord record, @Nullable JsonNode value) {
                                     ? "empty"
                                     : "of type " + node.getNodeType()));
         }
-        return new Document(record, node);
+        List<String> unchanged =
+                types.topLevel().isEmpty() ? placeholders(node) : types.unchanged();
+        unchanged.forEach(((ObjectNode) node)::remove);
+        return new Document(record, node, types, unchanged);
+    }
+
+    private static List<String> placeholders(JsonNode object) {
+        List<String> names = new ArrayList<>();
+        for (var member : object.properties()) {
+            if (FieldTypes.isPlaceholder(member.getValue().textValue())) {
+                names.add(member.getKey());
+            }
+        }
+        return names;
+    }
+
+    /** Returns the source's type of a field, or null if it is not declared. */
+    public @Nullable FieldType type(String field) {
+        return types.topLevel().get(field);
+    }
+
+    /** Returns the parts of the primary key as text, so that 1 and "1" name the same row. */
+    public List<String> keyTexts(SinkSettings settings) throws UnfitRecordException {
+        Map<String, JsonNode> members = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        members(settings).forEach(members::putIfAbsent);
+        List<String> texts = new ArrayList<>();
+        for (String column : settings.keyColumns()) {
+            JsonNode part = members.get(column);
+            if (part == null) {
+                throw new UnfitRecordException("it lacks '" + column + "', which pk.fields names");
+            }
+            texts.add(part.isTextual() ? part.textValue() : part.toString());
+        }
+        return texts;
     }
 
     /**
@@ -75,7 +116,7 @@ public record Document(SinkRecord record, @Nullable JsonNode value) {
             return parts;
         }
         String text = keyText();
-        JsonNode object = text.startsWith("{") ? keyObject(text) : null;
+        JsonNode object = text.startsWith("{") ? parseOrNull(text) : null;
         if (object != null && columns.stream().allMatch(object::has)) {
             columns.forEach(column -> parts.put(column, object.get(column)));
         } else if (columns.size() == 1) {
@@ -99,10 +140,12 @@ public record Document(SinkRecord record, @Nullable JsonNode value) {
             value.properties()
                     .forEach(member -> members.putIfAbsent(member.getKey(), member.getValue()));
         }
+        unchanged.forEach(name -> members.putIfAbsent(name, NullNode.getInstance()));
         return members;
     }
 
-    private static @Nullable JsonNode keyObject(String text) {
+    /** Parses JSON without losing digits. Returns null if the text is malformed. */
+    static @Nullable JsonNode parseOrNull(String text) {
         try {
             return JSON.readTree(text);
         } catch (JsonProcessingException | NumberFormatException noJson) {

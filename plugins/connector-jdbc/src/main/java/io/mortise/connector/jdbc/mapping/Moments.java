@@ -2,9 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.jdbc.mapping;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.mortise.connector.jdbc.database.Column;
+import io.mortise.connector.jdbc.database.Column.Kind;
+import io.mortise.spi.connector.FieldType;
+
+import org.jspecify.annotations.Nullable;
 
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -13,8 +20,11 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Dates and times of ISO 8601 to what every database reads. */
 final class Moments {
@@ -27,7 +37,8 @@ final class Moments {
                     .optionalStart()
                     .appendOffset("+HHmm", "Z")
                     .optionalEnd()
-                    .toFormatter();
+                    .toFormatter()
+                    .withResolverStyle(ResolverStyle.STRICT);
 
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder()
@@ -42,6 +53,16 @@ final class Moments {
     private static final int DATE_LENGTH = 10;
     private static final int NANO_DIGITS = 9;
 
+    /** Times that are not a time of day. The database checks their range. */
+    private static final Pattern DURATION =
+            Pattern.compile("(-\\d{2,3}|2[4-9]|[3-9]\\d|\\d{3})(:\\d\\d:\\d\\d(?:\\.\\d+)?)");
+
+    /** March 1973. A smaller number without a declared type is probably in seconds. */
+    private static final long MIN_EPOCH_MILLIS = 100_000_000_000L;
+
+    /** The year 5138. A greater number without a declared type is probably in microseconds. */
+    private static final long MAX_EPOCH_MILLIS = 1_000 * MIN_EPOCH_MILLIS;
+
     private final boolean round;
     private final ZoneId zone;
 
@@ -50,8 +71,54 @@ final class Moments {
         this.zone = zone;
     }
 
-    /** Converts a text for a column of a date, a time or both. */
-    String convert(Column column, String text) throws UnfitRecordException {
+    /** Converts a value for a column of a date, a time or both. */
+    String convert(Column column, JsonNode value, FieldType.@Nullable Kind declared)
+            throws UnfitRecordException {
+        if (value.isIntegralNumber() && value.canConvertToLong()) {
+            return fromText(column, numberAsText(column, value.longValue(), declared));
+        }
+        if (!value.isTextual()) {
+            throw Values.wrong(column, value);
+        }
+        String text = value.textValue();
+        if (text.equals("infinity") || text.equals("-infinity")) {
+            return text;
+        }
+        if (column.kind() == Kind.TIME) {
+            Matcher duration = DURATION.matcher(text);
+            if (duration.matches()) {
+                return duration.group(1) + fromText(column, "00" + duration.group(2)).substring(2);
+            }
+        }
+        return fromText(
+                column, declared == FieldType.Kind.LOCAL_TIMESTAMP ? withoutZone(text) : text);
+    }
+
+    private static String numberAsText(
+            Column column, long number, FieldType.@Nullable Kind declared)
+            throws UnfitRecordException {
+        if (declared == FieldType.Kind.DATE && ChronoField.EPOCH_DAY.range().isValidValue(number)) {
+            return LocalDate.ofEpochDay(number).toString();
+        }
+        if (declared == FieldType.Kind.TIME
+                && ChronoField.MILLI_OF_DAY.range().isValidValue(number)) {
+            return LocalTime.MIDNIGHT.with(ChronoField.MILLI_OF_DAY, number).toString();
+        }
+        if (declared == FieldType.Kind.TIMESTAMP
+                || (number >= MIN_EPOCH_MILLIS && number < MAX_EPOCH_MILLIS)) {
+            return Instant.ofEpochMilli(number).toString();
+        }
+        throw new UnfitRecordException(
+                "column '"
+                        + column.name()
+                        + "' is of type "
+                        + column.type()
+                        + ", and the unit of the number is not known; state it with the transform"
+                        + " TimestampConverter (unix.precision, and target.type Timestamp, Date or"
+                        + " Time)");
+    }
+
+    private String fromText(Column column, String text) throws UnfitRecordException {
         try {
             return switch (column.kind()) {
                 case DATE -> LocalDate.parse(withoutZone(text)).toString();
@@ -76,7 +143,7 @@ final class Moments {
     }
 
     /** Debezium writes days and times of day with a Z. */
-    private static String withoutZone(String text) {
+    static String withoutZone(String text) {
         return text.endsWith("Z") ? text.substring(0, text.length() - 1) : text;
     }
 

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.mortise.connector.jdbc.database.Column;
 import io.mortise.connector.jdbc.database.Column.Kind;
 import io.mortise.connector.jdbc.database.Dialect;
+import io.mortise.spi.connector.FieldType;
+import io.mortise.spi.connector.FieldTypes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +18,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Rows as JSON objects that a sink makes the same rows of. Not thread safe. */
@@ -77,11 +81,28 @@ public final class RowJson {
         }
         switch (column.kind()) {
             case BOOLEAN -> json.writeBoolean(row.getBoolean(place));
-            case INTEGER, DECIMAL, SINGLE, DOUBLE -> number(json, text);
+            case INTEGER, DECIMAL, SINGLE, DOUBLE -> number(json, withoutZeroFill(text));
             case JSON -> json.writeRawValue(text);
             case ARRAY -> ArrayText.write(json, text, column);
             default -> json.writeString(text);
         }
+    }
+
+    private static String withoutZeroFill(String number) {
+        int first = 0;
+        while (first + 1 < number.length()
+                && number.charAt(first) == '0'
+                && Character.isDigit(number.charAt(first + 1))) {
+            first++;
+        }
+        return number.substring(first);
+    }
+
+    /** Returns the types of the columns. */
+    public FieldTypes types() {
+        Map<List<String>, FieldType> types = new LinkedHashMap<>();
+        columns.forEach(column -> types.put(List.of(column.name()), dialect.fieldType(column)));
+        return new FieldTypes(types);
     }
 
     /** With all its digits. NaN and the infinite ones are no numbers in JSON. */

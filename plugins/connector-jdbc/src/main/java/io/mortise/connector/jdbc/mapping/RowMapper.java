@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mortise.connector.jdbc.database.Column;
 import io.mortise.connector.jdbc.database.Table;
 import io.mortise.connector.jdbc.mapping.SinkSettings.KeyMode;
+import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.SinkRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Records with JSON objects as values to rows of one table. Pure. */
 public final class RowMapper {
@@ -48,7 +50,10 @@ public final class RowMapper {
             columns.add(column);
         }
         this.keys = columns.stream().map(Column::name).toList();
-        this.deletion = settings.deleteEnabled() ? new Shape(table, columns, keys, true) : null;
+        this.deletion =
+                settings.deleteEnabled()
+                        ? new Shape(table, columns, keys, Shape.Action.DELETE)
+                        : null;
     }
 
     public Table table() {
@@ -71,7 +76,12 @@ public final class RowMapper {
         BitSet given = new BitSet(found.length);
         if (settings.keyMode() == KeyMode.RECORD_KEY) {
             for (var part : document.key(settings.keyColumns()).entrySet()) {
-                set(found, given, part.getKey(), part.getValue());
+                set(
+                        found,
+                        given,
+                        table.place(part.getKey()),
+                        part.getValue(),
+                        document.type(part.getKey()));
             }
         }
         JsonNode object = document.value();
@@ -79,7 +89,17 @@ public final class RowMapper {
             return deletion(record, found);
         }
         for (var member : object.properties()) {
-            member(found, given, member.getKey(), member.getValue());
+            member(
+                    found,
+                    given,
+                    member.getKey(),
+                    member.getValue(),
+                    document.type(member.getKey()));
+        }
+        for (String name : document.unchanged()) {
+            if (table.place(name) >= 0) {
+                return update(document, found, given);
+            }
         }
         requireAll(given);
         if (given.isEmpty()) {
@@ -102,10 +122,15 @@ public final class RowMapper {
 
     private Shape shape(BitSet given) {
         List<Column> columns = given.stream().mapToObj(table.columns()::get).toList();
-        return new Shape(table, columns, settings.upsert() ? keys : List.of(), false);
+        return new Shape(table, columns, settings.upsert() ? keys : List.of(), Shape.Action.INSERT);
     }
 
-    private void member(@Nullable Object[] found, BitSet given, String name, JsonNode value)
+    private void member(
+            @Nullable Object[] found,
+            BitSet given,
+            String name,
+            JsonNode value,
+            @Nullable FieldType type)
             throws UnfitRecordException {
         int place = table.place(name);
         if (place < 0) {
@@ -120,23 +145,52 @@ public final class RowMapper {
                                 + "' (unknown.fields is reject)");
             }
         } else if (!given.get(place)) { // else the record's key says it
-            set(found, given, place, value);
+            set(found, given, place, value, type);
         } else if (!keys.contains(table.columns().get(place).name())) {
             throw new UnfitRecordException(
                     "column '" + table.columns().get(place).name() + "' is given twice");
         }
     }
 
-    private void set(@Nullable Object[] found, BitSet given, String name, JsonNode value)
+    /** Maps an update that lacks unchanged values, and therefore cannot create the row. */
+    private Row update(Document document, @Nullable Object[] found, BitSet given)
             throws UnfitRecordException {
-        set(found, given, table.place(name), value);
+        if (!settings.upsert()) {
+            throw new UnfitRecordException(
+                    "the update does not contain the unchanged values of "
+                            + document.unchanged()
+                            + "; use insert.mode=upsert, or set REPLICA IDENTITY FULL on the source"
+                            + " table");
+        }
+        List<Integer> keyPlaces = keys.stream().map(table::place).toList();
+        List<Integer> places =
+                Stream.concat(
+                                given.stream().boxed().filter(it -> !keyPlaces.contains(it)),
+                                keyPlaces.stream())
+                        .toList();
+        var shape =
+                new Shape(
+                        table,
+                        places.stream().map(table.columns()::get).toList(),
+                        keys,
+                        Shape.Action.UPDATE);
+        return new Row(
+                document.record(),
+                shape,
+                places.stream().map(it -> found[it]).toList(),
+                key(found));
     }
 
-    private void set(@Nullable Object[] found, BitSet given, int place, JsonNode value)
+    private void set(
+            @Nullable Object[] found,
+            BitSet given,
+            int place,
+            JsonNode value,
+            @Nullable FieldType type)
             throws UnfitRecordException {
         Column column = table.columns().get(place);
         if (!column.computed()) {
-            found[place] = values.convert(column, value);
+            found[place] = values.convert(column, value, type);
             given.set(place);
         }
     }

@@ -13,11 +13,31 @@ import java.util.List;
  * @param columns that the rows have values for, in the table's order
  * @param keys names of the primary key's columns; empty: rows are inserted, and refused if they are
  *     there
- * @param delete the rows of these keys go; {@code columns} are the key's alone
+ * @param action what the statement does
  */
-public record Shape(Table table, List<Column> columns, List<String> keys, boolean delete) {
+public record Shape(Table table, List<Column> columns, List<String> keys, Action action) {
+    /** The kinds of statements. */
+    public enum Action {
+        /** Inserts rows, or updates those whose keys exist. */
+        INSERT,
+        /** Updates a row that must exist. The key's columns come last. */
+        UPDATE,
+        /** Deletes rows. The only columns are the key's. */
+        DELETE
+    }
+
     public Shape {
         columns = List.copyOf(columns);
         keys = List.copyOf(keys);
+    }
+
+    /** Returns true if the rows are deleted. */
+    public boolean delete() {
+        return action == Action.DELETE;
+    }
+
+    /** Returns the index of the first column that selects the row instead of being written. */
+    public int firstCondition() {
+        return action == Action.INSERT ? columns.size() : columns.size() - keys.size();
     }
 }

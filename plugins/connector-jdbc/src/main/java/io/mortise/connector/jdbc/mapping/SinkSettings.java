@@ -6,7 +6,6 @@ import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 
-import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +54,7 @@ public record SinkSettings(
                         Setting.text(
                                         "table.name.format",
                                         "table, with schema if need be; ${topic} is the topic's"
-                                                + " name")
+                                                + " name, ${table} its part after the last dot")
                                 .orElse("${topic}")
                                 .in(TABLES),
                         Setting.flag(
@@ -127,13 +126,7 @@ public record SinkSettings(
                             "delete.enabled",
                             "needs pk.mode record_key, and the key's columns in pk.fields"));
         }
-        try {
-            ZoneId.of(settings.text("db.timezone"));
-        } catch (DateTimeException e) {
-            faults.add(
-                    new SettingFault(
-                            "db.timezone", "is no time zone such as UTC, +02:00 or Europe/Berlin"));
-        }
+        faults.addAll(ConnectionSettings.zoneFaults(settings));
         return faults;
     }
 
@@ -158,6 +151,18 @@ public record SinkSettings(
 
     /** The table for records of {@code topic}. */
     public String tableFor(String topic) {
-        return table.replace("${topic}", topic);
+        return table.replace("${topic}", topic)
+                .replace("${table}", topic.substring(topic.lastIndexOf('.') + 1));
+    }
+
+    /** Explains how a topic with dots is mapped to a table. Empty if that does not apply. */
+    public String schemaHint(String tableName) {
+        int dot = tableName.indexOf('.');
+        return dot < 0 || table.contains(".")
+                ? ""
+                : " ('"
+                        + tableName.substring(0, dot)
+                        + "' in the topic's name is taken as the schema or database;"
+                        + " table.name.format=${table} uses only the part after the last dot)";
     }
 }

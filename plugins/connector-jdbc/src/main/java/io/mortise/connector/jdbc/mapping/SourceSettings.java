@@ -6,6 +6,9 @@ import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 
+import org.jspecify.annotations.Nullable;
+
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,6 +22,7 @@ import java.util.List;
  * @param query read instead of tables; empty: none
  * @param topic of records; ${table} stands for the table
  * @param delayMillis how long a row waits for others that were begun before it
+ * @param zone of a time column without one, or null for the zone of the server
  */
 public record SourceSettings(
         ConnectionSettings connection,
@@ -33,10 +37,12 @@ public record SourceSettings(
         int batchRows,
         long pollMillis,
         long tablePollMillis,
-        long delayMillis) {
+        long delayMillis,
+        @Nullable ZoneId zone) {
     private static final String MODE = "mode";
     private static final String NUMBER = "incrementing.column.name";
     private static final String TIME = "timestamp.column.name";
+    private static final String ZONE = "db.timezone";
     private static final String INCLUDE = "table.whitelist";
     private static final String EXCLUDE = "table.blacklist";
     private static final String WHAT = "What is read";
@@ -72,6 +78,12 @@ public record SourceSettings(
                                                 + " the primary key")
                                 .in(WHAT),
                         Setting.text(TIME, "column with the time of the last change").in(WHAT),
+                        Setting.text(
+                                        ZONE,
+                                        "time zone of that column if it has none; by default the"
+                                                + " server's")
+                                .onlyIf("mode=timestamp|timestamp+incrementing")
+                                .in(WHAT),
                         Setting.list(INCLUDE, "tables to read; all if not said").in(WHAT),
                         Setting.list(EXCLUDE, "tables not to read").in(WHAT),
                         Setting.text(QUERY, "SELECT statement that is read instead of tables")
@@ -107,6 +119,9 @@ public record SourceSettings(
     /** What does not go together. */
     public static List<SettingFault> faults(Settings settings) {
         List<SettingFault> faults = new ArrayList<>(ConnectionSettings.faults(settings));
+        if (settings.has(ZONE)) {
+            faults.addAll(ConnectionSettings.zoneFaults(settings));
+        }
         boolean byTime = settings.text(MODE).startsWith("timestamp");
         if (byTime && !settings.has(TIME)) {
             faults.add(new SettingFault(TIME, "is missing: the mode reads by it"));
@@ -154,7 +169,8 @@ public record SourceSettings(
                 (int) settings.integer("batch.max.rows"),
                 settings.integer("poll.interval.ms"),
                 settings.integer("table.poll.interval.ms"),
-                settings.integer("timestamp.delay.interval.ms"));
+                settings.integer("timestamp.delay.interval.ms"),
+                settings.has(ZONE) ? ZoneId.of(settings.text(ZONE)) : null);
     }
 
     /** Whether everything is read each time. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.jdbc.database.Column;
 import io.mortise.connector.jdbc.database.Column.Kind;
+import io.mortise.spi.connector.FieldType;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,10 @@ final class Values {
     }
 
     /** Converts one value; null for JSON null. */
-    @Nullable Object convert(Column column, JsonNode value) throws UnfitRecordException {
+    @Nullable Object convert(Column column, JsonNode given, @Nullable FieldType type)
+            throws UnfitRecordException {
+        JsonNode value = column.kind() == Kind.JSON ? given : ExtendedJson.unwrap(given);
+        FieldType.Kind declared = type == null || type.array() ? null : type.kind();
         if (value.isNull()) {
             if (!column.nullable()) {
                 throw new UnfitRecordException("column '" + column.name() + "' must not be NULL");
@@ -53,18 +57,77 @@ final class Values {
             case DECIMAL ->
                     isNoNumber(value) ? value.textValue() : exact(column, decimal(column, value));
             case SINGLE, DOUBLE -> floating(column, value);
-            case TEXT -> text(column, value);
+            case TEXT -> unicode(column, text(column, value));
             case BYTES -> bytes(column, value);
-            case DATE, TIME, LOCAL_TIMESTAMP, TIMESTAMP -> {
-                if (!value.isTextual()) {
-                    throw wrong(column, value);
-                }
-                yield moments.convert(column, value.textValue());
-            }
-            case JSON -> value.toString();
-            case ARRAY -> value.isArray() ? ArrayText.of(value) : plain(value);
-            case OTHER -> plain(value);
+            case DATE, TIME, LOCAL_TIMESTAMP, TIMESTAMP -> moments.convert(column, value, declared);
+            case JSON -> unicode(column, json(column, value, declared));
+            case ARRAY ->
+                    unicode(
+                            column,
+                            value.isArray()
+                                    ? ArrayText.of(
+                                            value,
+                                            type != null && type.kind() == FieldType.Kind.BYTES)
+                                    : plain(value));
+            case OTHER ->
+                    unicode(
+                            column,
+                            declared == FieldType.Kind.DURATION
+                                    ? Moments.withoutZone(plain(value))
+                                    : plain(value));
         };
+    }
+
+    /** Drivers would replace half of a surrogate pair with a question mark. */
+    private static String unicode(Column column, String text) throws UnfitRecordException {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                if (Character.isBmpCodePoint(text.codePointAt(i))) {
+                    throw new UnfitRecordException(
+                            "the value for column '"
+                                    + column.name()
+                                    + "' contains half of a surrogate pair, which is not valid"
+                                    + " Unicode");
+                }
+                i++;
+            }
+        }
+        return text;
+    }
+
+    private String json(Column column, JsonNode value, FieldType.@Nullable Kind declared)
+            throws UnfitRecordException {
+        // MariaDB's JSON columns are text columns to change capture.
+        boolean mayBeEncoded =
+                value.isTextual()
+                        && (declared == FieldType.Kind.JSON_TEXT
+                                || declared == FieldType.Kind.STRING);
+        JsonNode parsed = mayBeEncoded ? Document.parseOrNull(value.textValue()) : null;
+        boolean encoded =
+                mayBeEncoded
+                        && (declared == FieldType.Kind.JSON_TEXT
+                                || (parsed != null && parsed.isContainerNode()));
+        if (column.size() > 0
+                && !round
+                && losesDigits(encoded && parsed != null ? parsed : value)) {
+            throw new UnfitRecordException(
+                    "column '"
+                            + column.name()
+                            + "' stores JSON numbers in 64 bits, and a number has more digits"
+                            + remedy());
+        }
+        return encoded ? value.textValue() : value.toString();
+    }
+
+    private static boolean losesDigits(JsonNode value) {
+        if (value.isIntegralNumber()
+                && (value.canConvertToLong()
+                        || value.bigIntegerValue().shiftRight(Long.SIZE).signum() == 0)) {
+            return false;
+        }
+        return value.isNumber()
+                ? !FloatingPoint.fitsDouble(value.decimalValue())
+                : value.valueStream().anyMatch(Values::losesDigits);
     }
 
     private static String plain(JsonNode value) {
@@ -174,8 +237,8 @@ final class Values {
                 && List.of("NaN", "Infinity", "-Infinity").contains(value.textValue());
     }
 
-    /** The nearest that there is; not infinity, nor zero for what is none. */
-    private static Double floating(Column column, JsonNode value) throws UnfitRecordException {
+    /** Returns the nearest number, provided that it keeps all digits or rounding is allowed. */
+    private Double floating(Column column, JsonNode value) throws UnfitRecordException {
         if (isNoNumber(value)) {
             return Double.valueOf(value.textValue());
         }
@@ -184,9 +247,19 @@ final class Values {
         if (Double.isInfinite(nearest) || (nearest == 0 && number.signum() != 0)) {
             throw outside(column);
         }
-        return column.kind() == Kind.SINGLE
-                ? Double.valueOf(Float.toString((float) nearest))
-                : nearest;
+        if (!round
+                && !(column.kind() == Kind.SINGLE
+                        ? FloatingPoint.fitsFloat(number)
+                        : FloatingPoint.fitsDouble(number))) {
+            throw new UnfitRecordException(
+                    "column '"
+                            + column.name()
+                            + "' is of type "
+                            + column.type()
+                            + ", which cannot keep all digits of the number"
+                            + remedy());
+        }
+        return nearest;
     }
 
     private static Boolean bool(Column column, JsonNode value) throws UnfitRecordException {

@@ -9,6 +9,7 @@ import io.mortise.connector.jdbc.mapping.Row;
 import io.mortise.connector.jdbc.mapping.RowMapper;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
 import io.mortise.connector.jdbc.mapping.UnfitRecordException;
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask.RejectedRecord;
@@ -43,6 +44,7 @@ final class Batches {
     private final Tables tables;
     private final RowWriter writer;
     private final Positions positions;
+    private final FieldTypes.Reader types = new FieldTypes.Reader();
 
     Batches(
             Database database,
@@ -104,7 +106,7 @@ final class Batches {
             for (int i = from; i < records.size() && stopped == null; i++) {
                 SinkRecord record = records.get(i);
                 try {
-                    Document document = Document.of(record);
+                    Document document = Document.of(record, types.read(record.headers()));
                     tables.open(record.origin());
                     TableChanges.Change change = tables.needed(document);
                     if (change != null && !rows.isEmpty()) {

@@ -5,7 +5,10 @@ package io.mortise.connector.jdbc.sink;
 import io.mortise.connector.jdbc.database.Database;
 import io.mortise.connector.jdbc.database.Positions;
 import io.mortise.connector.jdbc.driver.Drivers;
+import io.mortise.connector.jdbc.mapping.Document;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
+import io.mortise.connector.jdbc.mapping.UnfitRecordException;
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
@@ -46,7 +49,7 @@ public final class JdbcSinkTask implements SinkTask {
             throws RetriableException {
         Database database = connect();
         try {
-            var positions = new Positions(database, context.connector(), context.epoch());
+            var positions = new Positions(database, context.qualifiedName(), context.epoch());
             positions.prepare();
             Map<SinkPartition, Long> next = positions.take(partitions);
             var tables = new Tables(database, settings);
@@ -97,6 +100,17 @@ public final class JdbcSinkTask implements SinkTask {
             now.batches.write(records, rejections);
         } catch (SQLException e) {
             throw Database.translated(now.database.dialect(), "cannot write", e);
+        }
+    }
+
+    @Override
+    public @Nullable Object rowKey(SinkRecord record) {
+        try {
+            return List.of(
+                    settings.tableFor(record.origin()),
+                    Document.of(record, FieldTypes.NONE).keyTexts(settings));
+        } catch (UnfitRecordException e) {
+            return null;
         }
     }
 

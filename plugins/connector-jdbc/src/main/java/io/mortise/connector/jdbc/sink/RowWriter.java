@@ -31,6 +31,9 @@ final class RowWriter {
     /** Of the records in one statement; it may be longer than they are. */
     private static final long MOST_BYTES = 1 << 20;
 
+    /** The SQLSTATE of a fault in one row. */
+    private static final String DATA_EXCEPTION = "22000";
+
     private final Database database;
     private final Dialect dialect;
     private final long mostBytes;
@@ -59,6 +62,12 @@ final class RowWriter {
     }
 
     private void writeAlike(Shape shape, List<Row> rows) throws SQLException {
+        if (shape.action() == Shape.Action.UPDATE) {
+            for (Row row : rows) {
+                update(shape, row);
+            }
+            return;
+        }
         int most = mostRows(shape, rows);
         int from = 0;
         while (from < rows.size()) {
@@ -75,6 +84,24 @@ final class RowWriter {
             }
             send(shape, count, rows.subList(from, to));
             from = to;
+        }
+    }
+
+    private void update(Shape shape, Row row) throws SQLException {
+        List<Column> columns = shape.columns();
+        String sql =
+                dialect.updateRow(
+                        shape.table(),
+                        columns.subList(0, shape.firstCondition()),
+                        columns.subList(shape.firstCondition(), columns.size()));
+        try (PreparedStatement statement = database.connection().prepareStatement(sql)) {
+            bind(statement, 1, shape, row);
+            if (statement.executeUpdate() == 0) {
+                throw new SQLException(
+                        "the row does not exist, and the update does not contain its unchanged"
+                                + " large values; set REPLICA IDENTITY FULL on the source table",
+                        DATA_EXCEPTION);
+            }
         }
     }
 
@@ -130,7 +157,7 @@ final class RowWriter {
         int mark = first;
         for (int i = 0; i < shape.columns().size(); i++) {
             Column column = shape.columns().get(i);
-            int marks = shape.delete() ? dialect.marksOfEqual(column) : 1;
+            int marks = i >= shape.firstCondition() ? dialect.marksOfEqual(column) : 1;
             for (int repeated = 0; repeated < marks; repeated++) {
                 dialect.bind(statement, mark++, column, row.values().get(i));
             }

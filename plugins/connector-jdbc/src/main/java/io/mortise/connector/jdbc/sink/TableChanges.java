@@ -12,8 +12,10 @@ import io.mortise.connector.jdbc.database.Database;
 import io.mortise.connector.jdbc.database.Dialect;
 import io.mortise.connector.jdbc.database.Table;
 import io.mortise.connector.jdbc.mapping.Document;
+import io.mortise.connector.jdbc.mapping.FloatingPoint;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
 import io.mortise.connector.jdbc.mapping.UnfitRecordException;
+import io.mortise.spi.connector.FieldType;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,19 +76,27 @@ final class TableChanges {
         List<String> widened = new ArrayList<>();
         for (var member : members.entrySet()) {
             JsonNode value = member.getValue();
-            if (value.isNull()) {
+            FieldType declared = document.type(member.getKey());
+            if (value.isNull() && declared == null) {
                 continue; // of no type yet
             }
             boolean key = settings.keyColumns().contains(member.getKey());
             Column column = table == null ? null : table.column(member.getKey());
-            String type = dialect.type(kind(value), key);
+
             if (column == null) {
                 requireLegal(member.getKey());
+                String type = dialect.type(declared == null ? typeOf(value) : declared, key);
                 String definition = dialect.quoted(member.getKey()) + " " + type;
                 changes.add(table == null ? definition : "ADD COLUMN " + definition);
             } else if (widens(column, value)) {
-                changes.add(dialect.retype(column.name(), type));
-                widened.add(column.name());
+                FieldType wider =
+                        declared != null && declared.kind() == FieldType.Kind.DECIMAL
+                                ? FieldType.of(declared.kind())
+                                : typeOf(value);
+                changes.add(dialect.retype(column.name(), dialect.type(wider, key)));
+                if (wider.kind() == FieldType.Kind.FLOAT64) {
+                    widened.add(column.name());
+                }
             }
         }
         if (changes.isEmpty() && table != null) {
@@ -137,16 +147,23 @@ final class TableChanges {
         }
     }
 
-    private static Kind kind(JsonNode value) {
+    /** Infers the type of a field for which the source declares none. */
+    private FieldType typeOf(JsonNode value) {
         if (value.isBoolean()) {
-            return Kind.BOOLEAN;
+            return FieldType.of(FieldType.Kind.BOOLEAN);
+        }
+        if (value.isIntegralNumber()) {
+            return value.canConvertToLong()
+                    ? FieldType.of(FieldType.Kind.INT64)
+                    : dialect.largeInteger();
         }
         if (value.isNumber()) {
-            return !value.isIntegralNumber()
-                    ? Kind.DOUBLE
-                    : value.canConvertToLong() ? Kind.INTEGER : Kind.DECIMAL;
+            return FieldType.of(
+                    FloatingPoint.fitsDouble(value.decimalValue())
+                            ? FieldType.Kind.FLOAT64
+                            : FieldType.Kind.DECIMAL);
         }
-        return value.isContainerNode() ? Kind.JSON : Kind.TEXT;
+        return FieldType.of(value.isContainerNode() ? FieldType.Kind.JSON : FieldType.Kind.STRING);
     }
 
     /** Whether a fraction has come for a column that was made of a whole number. */
@@ -185,7 +202,10 @@ final class TableChanges {
                 throw new UnfitRecordException(
                         "its members cannot be columns: " + Database.text(e));
             }
-            throw e;
+            String hint = before == null ? settings.schemaHint(name) : "";
+            throw hint.isEmpty()
+                    ? e
+                    : new SQLException(e.getMessage() + hint, e.getSQLState(), e.getErrorCode(), e);
         }
         Table made = database.describe(name);
         if (made == null) {

@@ -47,7 +47,8 @@ final class Tables {
                     "table "
                             + name
                             + " does not exist for this user; create it or set auto.create=true,"
-                            + " then restart the connector");
+                            + " then restart the connector"
+                            + settings.schemaHint(name));
         }
     }
 

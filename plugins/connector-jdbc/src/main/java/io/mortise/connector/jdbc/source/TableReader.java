@@ -16,6 +16,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.record.Header;
 
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,8 @@ import java.util.stream.Collectors;
  * that grows, or the primary key, which settles the order of rows of the same time. Its position is
  * the values of these columns in the last row.
  *
- * <p>Transactions may end in another order than they began. So a row is not read until the last one
- * that was there, when it was seen first, is as old as the settings say.
+ * <p>Transactions may end in another order than they began. So rows are read only up to a {@link
+ * ReadLimit}.
  */
 final class TableReader {
     private static final JsonMapper JSON = new JsonMapper();
@@ -50,17 +51,11 @@ final class TableReader {
     private final List<Column> order;
     private final List<Column> key;
     private final RowJson json;
+    private final List<Header> headers;
+    private final ReadLimit limit;
 
     /** Texts of the columns of {@link #order} in the last row; empty: from the start. */
     private List<String> position = List.of();
-
-    /** The greatest value of the first of them, when it was seen; rows beyond it wait. */
-    private @Nullable String seen;
-
-    private long seenNanos;
-
-    /** Values up to here may be read. */
-    private @Nullable String released;
 
     /**
      * @param from what stands behind FROM
@@ -84,6 +79,8 @@ final class TableReader {
         this.order = List.copyOf(order);
         this.key = List.copyOf(key);
         this.json = new RowJson(dialect, columns);
+        this.headers = List.of(json.types().toHeader());
+        this.limit = new ReadLimit(database, settings, from, order.getFirst());
     }
 
     String name() {
@@ -119,6 +116,9 @@ final class TableReader {
                             + "; set the mode as it was, or give the connector another position");
         }
         position = values;
+        if (!values.isEmpty()) {
+            limit.startAt(values.getFirst());
+        }
     }
 
     /**
@@ -127,18 +127,16 @@ final class TableReader {
      * @param now monotone time
      */
     List<SourceRecord> read(long now) throws SQLException {
-        boolean waits = settings.delayMillis() > 0 && !settings.bulk();
-        if (waits) {
-            release(now);
-            if (released == null) {
-                return List.of();
-            }
+        boolean waits = settings.byTime() || (settings.delayMillis() > 0 && !settings.bulk());
+        String released = waits ? limit.advance(now) : null;
+        if (waits && released == null) {
+            return List.of();
         }
         List<SourceRecord> records = new ArrayList<>();
         try (PreparedStatement select = database.connection().prepareStatement(sql(waits))) {
             select.setFetchSize(dialect.fetchSize());
             int mark = bindPosition(select);
-            if (waits) {
+            if (released != null) {
                 dialect.bindText(select, mark, order.getFirst(), released);
             }
             long bytes = 0;
@@ -158,26 +156,6 @@ final class TableReader {
         return records;
     }
 
-    private void release(long now) throws SQLException {
-        if (seen != null && now - seenNanos >= settings.delayMillis() * 1_000_000) {
-            released = seen;
-            seen = null;
-        }
-        if (seen != null) {
-            return;
-        }
-        Column first = order.getFirst();
-        String sql = "SELECT MAX(" + dialect.quoted(first.name()) + ") FROM " + from;
-        try (PreparedStatement select = database.connection().prepareStatement(sql);
-                ResultSet row = select.executeQuery()) {
-            if (row.next()) {
-                seen = dialect.text(row, 1, first);
-                seenNanos = now;
-            }
-        }
-        database.connection().commit();
-    }
-
     private String sql(boolean waits) {
         List<String> conditions = new ArrayList<>();
         if (!position.isEmpty()) {
@@ -191,7 +169,7 @@ final class TableReader {
         }
         return "SELECT "
                 + columns.stream()
-                        .map(column -> dialect.quoted(column.name()))
+                        .map(it -> dialect.selected(it, dialect.quoted(it.name())))
                         .collect(Collectors.joining(", "))
                 + " FROM "
                 + from
@@ -249,7 +227,7 @@ final class TableReader {
                     -1,
                     key(row),
                     json.row(row),
-                    List.of(),
+                    headers,
                     new SourcePosition(name, JSON.writeValueAsString(at)));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e); // texts

@@ -18,6 +18,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SinkRun;
 
+import org.bson.BsonDocument;
 import org.bson.Document;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -211,7 +212,7 @@ class MongoSinkTest {
         assertThat(rejected).hasSize(4);
         assertThat(rejected.get(0)).contains("1: Document failed validation", "code 121");
         assertThat(rejected.get(1)).contains("2: ", "E11000 duplicate key");
-        assertThat(rejected.get(2)).contains("3: it would be a document of 178", "16777216");
+        assertThat(rejected.get(2)).contains("3: the document is too large", "16777216");
         assertThat(rejected.get(3)).contains("4: its _id would be of type ARRAY");
     }
 
@@ -318,5 +319,47 @@ class MongoSinkTest {
                 .containsExactly(
                         "connection.uri", "database", "collection", "delete.on.null.values");
         assertThat(new MongoSink().validate(settings).toString()).doesNotContain("cret");
+    }
+
+    /** The first exceeds 16 MiB only with its _id, and the second exceeds the server's cache. */
+    @Test
+    void documentsNearTheLimitStopNoOthers() throws Exception {
+        List<String> rejected =
+                carry(
+                        Map.of(),
+                        "a",
+                        "{\"t\":\"" + "x".repeat((16 << 20) - 13) + "\"}",
+                        "a",
+                        "{\"t\":\"" + "x".repeat(15_900_000) + "\"}",
+                        "a",
+                        "{\"n\":1}");
+        assertThat(rejected.getFirst()).startsWith("0: ").contains("too large");
+        assertThat(server.collection(topic).countDocuments())
+                .isPositive()
+                .isEqualTo(3L - rejected.size());
+    }
+
+    @Test
+    void updatesOfFieldsWithDotsInTheirNames() throws Exception {
+        assertThat(
+                        carry(
+                                Map.of("change.data.capture.handler", "mongodb"),
+                                "a",
+                                """
+                                {"operationType": "insert", "documentKey": {"_id": 1}, "fullDocument":
+                                 {"a.b": 1, "c.d": 1, "list": [{"e.f": 1}, 2], "cut": [1, 2]}}
+                                """,
+                                "a",
+                                """
+                                {"operationType": "update", "documentKey": {"_id": 1}, "updateDescription": {
+                                 "updatedFields": {"a.b": "$x", "list.0.e.f": 2, "list.2": 3}, "removedFields": ["c.d"],
+                                 "truncatedArrays": [{"field": "cut", "newSize": 1}], "disambiguatedPaths":
+                                 {"a.b": ["a.b"], "c.d": ["c.d"], "list.0.e.f": ["list", 0, "e.f"]}}}
+                                """))
+                .isEmpty();
+        assertThat(server.collection(topic).find().first())
+                .isEqualTo(
+                        BsonDocument.parse(
+                                "{_id: 1, 'a.b': '$x', list: [{'e.f': 2}, 2, 3], cut: [1]}"));
     }
 }

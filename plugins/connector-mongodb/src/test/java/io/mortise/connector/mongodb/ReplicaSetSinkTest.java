@@ -5,12 +5,15 @@ package io.mortise.connector.mongodb;
 import io.mortise.connector.mongodb.sink.MongoSink;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
+import io.mortise.spi.testing.connector.ValueSample;
 
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -60,5 +63,20 @@ class ReplicaSetSinkTest extends SinkConnectorTck {
     @Override
     protected void back() throws Exception {
         server.restart();
+    }
+
+    @Override
+    protected SampleReader sampleReader() {
+        return number -> {
+            Document found =
+                    server.database()
+                            .getCollection(topic())
+                            .find(new Document("id", number))
+                            .first();
+            Object amount = found.get("amount");
+            return new ValueSample(
+                    found.getString("text"),
+                    amount == null ? null : new BigDecimal(amount.toString()));
+        };
     }
 }

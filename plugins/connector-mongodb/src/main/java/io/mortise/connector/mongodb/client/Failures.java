@@ -20,6 +20,8 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.RetriableException;
 
+import org.bson.BsonMaximumSizeExceededException;
+
 import java.util.Set;
 
 /** What the driver's failures mean for a connector. */
@@ -41,7 +43,20 @@ public final class Failures {
     /** A place in a change stream that is no longer, or never was, in the oplog. */
     private static final Set<Integer> FORGOTTEN = Set.of(136, 260, 286);
 
+    /** A transaction exceeds its size limit or the server's cache, or a command exceeds 16 MiB. */
+    private static final Set<Integer> TOO_LARGE = Set.of(257, 388, 10334);
+
     private Failures() {}
+
+    /** Returns true if writing less at once may succeed. */
+    public static boolean tooLarge(RuntimeException failure) {
+        return switch (failure) {
+            case MongoBulkWriteException bulk ->
+                    bulk.getWriteErrors().stream().anyMatch(it -> TOO_LARGE.contains(it.getCode()));
+            case MongoException other -> TOO_LARGE.contains(other.getCode());
+            default -> failure instanceof BsonMaximumSizeExceededException;
+        };
+    }
 
     /** Whether a change stream cannot go on where it was. */
     public static boolean forgotten(MongoException failure) {
@@ -106,7 +121,7 @@ public final class Failures {
 
     /** In its own words, without answers and addresses of servers around them. */
     public static String text(MongoException failure) {
-        if (failure instanceof MongoBulkWriteException bulk && passing(bulk)) {
+        if (failure instanceof MongoBulkWriteException bulk && !bulk.getWriteErrors().isEmpty()) {
             return text(bulk.getWriteErrors().getFirst());
         }
         if (failure instanceof MongoCommandException command) {

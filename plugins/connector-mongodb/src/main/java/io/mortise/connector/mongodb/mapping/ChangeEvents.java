@@ -6,6 +6,7 @@ import com.mongodb.client.model.DeleteOneModel;
 import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.WriteModel;
 
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.SinkRecord;
 
 import org.bson.BsonArray;
@@ -36,11 +37,13 @@ final class ChangeEvents {
     private ChangeEvents() {}
 
     /** Null if it is about no document. */
-    static @Nullable WriteModel<BsonDocument> write(SinkRecord source) throws UnfitRecordException {
+    static @Nullable WriteModel<BsonDocument> write(SinkRecord source, FieldTypes types)
+            throws UnfitRecordException {
         if (source.value() == null) {
             return null; // follows a deletion, for compaction
         }
         BsonDocument event = JsonToBson.document(source.value());
+        TypedValues.apply(event, types);
         String operation =
                 event.get("operationType") instanceof BsonString type ? type.getValue() : "";
         if (OF_COLLECTIONS.contains(operation)) {
@@ -74,6 +77,10 @@ final class ChangeEvents {
             throws UnfitRecordException {
         if (!(description instanceof BsonDocument what)) {
             throw new UnfitRecordException("it has neither the document nor what changed in it");
+        }
+        List<BsonDocument> pipeline = PathUpdates.pipeline(what);
+        if (!pipeline.isEmpty()) {
+            return new UpdateOneModel<>(Documents.byId(id), pipeline);
         }
         var change = new BsonDocument();
         if (what.get("updatedFields") instanceof BsonDocument set && !set.isEmpty()) {

@@ -15,6 +15,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
 
 /** Dates out of what JSON has for them. */
@@ -46,24 +47,26 @@ final class Dates {
      */
     private static long millis(String path, String text) throws UnfitRecordException {
         try {
-            TemporalAccessor read =
-                    DateTimeFormatter.ISO_DATE_TIME.parseBest(
-                            text.strip().replace(' ', 'T'), Instant::from, LocalDateTime::from);
-            Instant at =
-                    read instanceof LocalDateTime local
-                            ? local.toInstant(ZoneOffset.UTC)
-                            : Instant.from(read);
-            return at.toEpochMilli();
-        } catch (DateTimeException notADateTime) {
-            try {
-                return LocalDate.parse(text.strip())
-                        .atStartOfDay(ZoneOffset.UTC)
-                        .toInstant()
-                        .toEpochMilli();
-            } catch (DateTimeException e) {
-                throw new UnfitRecordException(
-                        "field '" + path + "' is to be a date such as 2026-12-23T10:00:00Z");
-            }
+            return parse(text.strip()).toEpochMilli();
+        } catch (DateTimeException | ArithmeticException e) {
+            throw new UnfitRecordException(
+                    "field '" + path + "' is to be a date such as 2026-12-23T10:00:00Z");
         }
+    }
+
+    /** Parses an ISO 8601 date with an optional time and zone. The default zone is UTC. */
+    static Instant parse(String text) {
+        if (text.indexOf(':') < 0) {
+            return LocalDate.parse(withoutZone(text)).atStartOfDay(ZoneOffset.UTC).toInstant();
+        }
+        TemporalAccessor read = DateTimeFormatter.ISO_DATE_TIME.parse(text.replace(' ', 'T'));
+        return read.isSupported(ChronoField.INSTANT_SECONDS)
+                ? Instant.from(read)
+                : LocalDateTime.from(read).toInstant(ZoneOffset.UTC);
+    }
+
+    /** Change capture appends a Z to dates and times that have no zone. */
+    static String withoutZone(String text) {
+        return text.endsWith("Z") ? text.substring(0, text.length() - 1) : text;
     }
 }

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.mongodb.client.model.DeleteOneModel;
 import com.mongodb.client.model.WriteModel;
 
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.SinkRecord;
 
 import org.bson.BsonDocument;
@@ -21,8 +22,15 @@ import org.jspecify.annotations.Nullable;
 final class DebeziumEvents {
     private DebeziumEvents() {}
 
+    /** Converts the fields of a row in place. */
+    interface RowConversion {
+        void apply(BsonDocument row) throws UnfitRecordException;
+    }
+
     /** Null if it is about no document. */
-    static @Nullable WriteModel<BsonDocument> write(SinkRecord source) throws UnfitRecordException {
+    static @Nullable WriteModel<BsonDocument> write(
+            SinkRecord source, FieldTypes rowTypes, RowConversion conversion)
+            throws UnfitRecordException {
         if (source.value() == null) {
             return null; // follows a deletion, for compaction
         }
@@ -33,9 +41,17 @@ final class DebeziumEvents {
         return switch (op.getValue()) {
             case "c", "r", "u" -> {
                 BsonDocument after = document(event.get("after"));
-                yield after == null
-                        ? ChangeEvents.change(id(source, event), description(event))
-                        : Documents.replace(id(source, event), after);
+                BsonValue id = id(source, event);
+                if (after == null) {
+                    yield ChangeEvents.change(id, description(event));
+                }
+                if (event.isString("after")) {
+                    // The key does not tell a 64-bit _id from a 32-bit one, but the document does.
+                    id = after.get(Documents.ID, id);
+                }
+                boolean partial = TypedValues.removeUnchanged(after, rowTypes);
+                conversion.apply(after);
+                yield partial ? Documents.updateExisting(id, after) : Documents.replace(id, after);
             }
             case "d" -> new DeleteOneModel<>(Documents.byId(id(source, event)));
             case "m" -> null; // a message in PostgreSQL's log
@@ -71,7 +87,7 @@ final class DebeziumEvents {
             throws UnfitRecordException {
         return switch (value) {
             case BsonDocument document -> document;
-            case BsonString text -> JsonToBson.document(text.getValue().getBytes(UTF_8));
+            case BsonString text -> JsonToBson.legacyDocument(text.getValue().getBytes(UTF_8));
             case null, default -> null;
         };
     }

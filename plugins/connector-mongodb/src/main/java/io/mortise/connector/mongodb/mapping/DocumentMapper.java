@@ -5,34 +5,35 @@ package io.mortise.connector.mongodb.mapping;
 import com.mongodb.client.model.DeleteOneModel;
 import com.mongodb.client.model.WriteModel;
 
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.connector.TaskContext;
 
 import org.bson.BsonDocument;
+import org.bson.BsonInvalidOperationException;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import org.bson.RawBsonDocument;
-import org.bson.codecs.BsonDocumentCodec;
 
 import java.util.List;
 
 /** Records to writes, as the settings say. */
 public final class DocumentMapper {
-    /** What MongoDB takes. */
-    private static final int MAX_BYTES = 16 * 1024 * 1024;
 
-    /** So much JSON is no greater document than that, whatever is in it. */
-    private static final int SURELY_FITS = MAX_BYTES / 8;
-
+    private final TaskContext context;
     private final Settings settings;
+    private final FieldTypes.Reader reader = new FieldTypes.Reader();
+    private final boolean typed;
     private final String strategy;
     private final String mode;
     private final String capture;
     private final List<String> idFields;
     private final List<String> dateFields;
 
-    public DocumentMapper(Settings settings) {
-        this.settings = settings;
+    public DocumentMapper(TaskContext context) {
+        this.context = context;
+        this.settings = context.settings();
+        this.typed = settings.flag(SinkSettings.SOURCE_TYPES);
         this.strategy = settings.text(SinkSettings.ID_STRATEGY);
         this.mode = settings.text(SinkSettings.WRITE_MODE);
         this.capture = settings.text(SinkSettings.CAPTURE);
@@ -45,13 +46,25 @@ public final class DocumentMapper {
         String collection =
                 settings.text(SinkSettings.COLLECTION).replace("${topic}", source.origin());
         var write = new Write(source, collection, null, null, null);
+        FieldTypes types = reader.read(source.headers());
         try {
             return switch (capture) {
-                case SinkSettings.DEBEZIUM -> write.with(DebeziumEvents.write(source));
-                case SinkSettings.MONGODB -> write.with(ChangeEvents.write(source));
-                default -> source.value() == null ? deletion(write) : document(write);
+                case SinkSettings.DEBEZIUM -> {
+                    FieldTypes rowTypes = types.below("after");
+                    yield write.with(
+                            DebeziumEvents.write(
+                                    source,
+                                    rowTypes,
+                                    row -> {
+                                        convertDates(row);
+                                        applyTypes(row, rowTypes);
+                                    }));
+                }
+                case SinkSettings.MONGODB ->
+                        write.with(ChangeEvents.write(source, typed ? types : FieldTypes.NONE));
+                default -> source.value() == null ? deletion(write) : document(write, types);
             };
-        } catch (UnfitRecordException e) {
+        } catch (UnfitRecordException | BsonInvalidOperationException e) {
             return write.refused(String.valueOf(e.getMessage()));
         }
     }
@@ -66,16 +79,24 @@ public final class DocumentMapper {
         return write.with(new DeleteOneModel<>(Documents.byId(Keys.id(write.source()))));
     }
 
-    private Write document(Write write) throws UnfitRecordException {
-        byte[] json = write.source().value();
-        BsonDocument document = JsonToBson.document(json);
+    private void convertDates(BsonDocument document) throws UnfitRecordException {
         for (String field : dateFields) {
             Dates.convert(document, field);
         }
-        if (json.length > SURELY_FITS) {
-            checkSize(document);
+    }
+
+    private void applyTypes(BsonDocument document, FieldTypes types) {
+        if (typed) {
+            TypedValues.apply(document, types);
         }
+    }
+
+    private Write document(Write write, FieldTypes types) throws UnfitRecordException {
+        BsonDocument document = JsonToBson.document(write.source().value());
+        boolean partial = TypedValues.removeUnchanged(document, types);
+        convertDates(document);
         if (strategy.equals(SinkSettings.BY_POSITION) && !document.containsKey(Documents.ID)) {
+            applyTypes(document, types);
             return generated(write, document);
         }
         BsonValue id =
@@ -84,6 +105,16 @@ public final class DocumentMapper {
                     case SinkSettings.BY_FIELDS -> fields(document);
                     default -> document.get(Documents.ID);
                 };
+        // Types are applied after the id is taken, so that they never change which document is
+        // meant.
+        boolean ownId = id.equals(document.get(Documents.ID));
+        applyTypes(document, types);
+        if (ownId) {
+            id = document.get(Documents.ID);
+        }
+        if (partial && !mode.equals(SinkSettings.INSERT)) {
+            return write.with(Documents.updateExisting(id, document));
+        }
         return write.with(
                 switch (mode) {
                     case SinkSettings.INSERT -> Documents.insert(id, document);
@@ -93,9 +124,15 @@ public final class DocumentMapper {
     }
 
     /** An insert costs the server less than half of a replacement, and nearly always will do. */
-    private static Write generated(Write write, BsonDocument document) throws UnfitRecordException {
+    private Write generated(Write write, BsonDocument document) throws UnfitRecordException {
         SinkRecord source = write.source();
-        var id = new BsonString(source.topic() + "#" + source.partition() + "#" + source.offset());
+        var id =
+                new BsonString(
+                        context.qualifiedTopic(source.topic())
+                                + "#"
+                                + source.partition()
+                                + "#"
+                                + source.offset());
         WriteModel<BsonDocument> insert = Documents.insert(id, document);
         return new Write(source, write.collection(), insert, Documents.replace(id, document), null);
     }
@@ -124,14 +161,5 @@ public final class DocumentMapper {
                     "it has no field '" + path + "', which " + SinkSettings.ID_FIELDS + " names");
         }
         return found;
-    }
-
-    private static void checkSize(BsonDocument document) throws UnfitRecordException {
-        int bytes =
-                new RawBsonDocument(document, new BsonDocumentCodec()).getByteBuffer().remaining();
-        if (bytes > MAX_BYTES) {
-            throw new UnfitRecordException(
-                    "it would be a document of " + bytes + " bytes; MongoDB takes " + MAX_BYTES);
-        }
     }
 }

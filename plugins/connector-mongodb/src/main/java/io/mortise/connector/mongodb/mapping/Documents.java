@@ -27,6 +27,9 @@ final class Documents {
     private static final ReplaceOptions REPLACE = new ReplaceOptions().upsert(true);
     private static final UpdateOptions UPDATE = new UpdateOptions().upsert(true);
 
+    /** Marks an update that fails if its document does not exist. */
+    static final UpdateOptions EXISTING = new UpdateOptions();
+
     private Documents() {}
 
     /** The document of that id and no other. */
@@ -72,18 +75,30 @@ final class Documents {
     /** Its fields take the place of those of the same names; the others stay. */
     static WriteModel<BsonDocument> update(BsonValue id, BsonDocument document)
             throws UnfitRecordException {
+        return update(id, document, UPDATE);
+    }
+
+    private static WriteModel<BsonDocument> update(
+            BsonValue id, BsonDocument document, UpdateOptions options)
+            throws UnfitRecordException {
         BsonDocument filter = byId(id);
         BsonDocument fields = document.clone();
         fields.remove(ID);
         if (plain(fields, true)) {
-            return new UpdateOneModel<>(filter, new BsonDocument("$set", fields), UPDATE);
+            return new UpdateOneModel<>(filter, new BsonDocument("$set", fields), options);
         }
         return new UpdateOneModel<>(
                 filter,
                 List.of(
                         new BsonDocument(
                                 "$replaceWith", merged(new BsonString("$$ROOT"), literal(fields)))),
-                UPDATE);
+                options);
+    }
+
+    /** Updates a document, but does not create it. */
+    static WriteModel<BsonDocument> updateExisting(BsonValue id, BsonDocument document)
+            throws UnfitRecordException {
+        return update(id, document, EXISTING);
     }
 
     private static boolean plain(BsonDocument document, boolean asPaths) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 
 import org.bson.BSONException;
 import org.bson.BsonArray;
@@ -34,9 +35,11 @@ import java.util.Set;
  */
 public final class JsonToBson {
     private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory LEGACY =
+            JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
 
     /** MongoDB takes 200 levels, some of which are its commands'. */
-    private static final int MAX_DEPTH = 180;
+    static final int MAX_DEPTH = 180;
 
     /** So many characters are at most 15 digits, which every double of usual size keeps. */
     private static final int EXACT_LENGTH = 16;
@@ -72,9 +75,18 @@ public final class JsonToBson {
         throw new UnfitRecordException("its value is not a JSON object");
     }
 
+    /** Reads a document in Debezium's legacy extended JSON, which has $regex and a bare NaN. */
+    static BsonDocument legacyDocument(byte[] json) throws UnfitRecordException {
+        return read(json, LEGACY).asDocument();
+    }
+
     /** Reads any value. */
     public static BsonValue read(byte[] json) throws UnfitRecordException {
-        try (JsonParser in = JSON.createParser(json)) {
+        return read(json, JSON);
+    }
+
+    private static BsonValue read(byte[] json, JsonFactory factory) throws UnfitRecordException {
+        try (JsonParser in = factory.createParser(json)) {
             JsonToken first = in.nextToken();
             if (first == null) {
                 throw new UnfitRecordException("it is empty, and not JSON");
@@ -112,7 +124,7 @@ public final class JsonToBson {
                 }
                 yield array;
             }
-            case VALUE_STRING -> new BsonString(in.getText());
+            case VALUE_STRING -> new BsonString(unicode(in.getText()));
             case VALUE_NUMBER_INT ->
                     switch (in.getNumberType()) {
                         case INT -> new BsonInt32(in.getIntValue());
@@ -130,17 +142,35 @@ public final class JsonToBson {
             throws IOException, UnfitRecordException {
         var object = new BsonDocument();
         String name = in.nextFieldName();
-        if (name != null && EXTENDED.contains(name)) {
+        boolean legacyRegex =
+                "$regex".equals(name)
+                        && in.isEnabled(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS.mappedFeature());
+        if (legacyRegex || (name != null && EXTENDED.contains(name))) {
             return extended(in);
         }
         while (name != null) {
             if (name.indexOf('\0') >= 0) {
                 throw new UnfitRecordException("a field's name contains the character NUL");
             }
-            object.put(name, value(in, in.nextToken(), depth + 1));
+            object.put(unicode(name), value(in, in.nextToken(), depth + 1));
             name = in.nextFieldName();
         }
         return object;
+    }
+
+    /** The driver would store half of a surrogate pair as invalid UTF-8. */
+    private static String unicode(String text) throws UnfitRecordException {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                if (Character.isBmpCodePoint(text.codePointAt(i))) {
+                    throw new UnfitRecordException(
+                            "a string contains half of a surrogate pair, which is not valid"
+                                    + " Unicode");
+                }
+                i++;
+            }
+        }
+        return text;
     }
 
     /** The driver knows all forms of it. */
@@ -158,7 +188,7 @@ public final class JsonToBson {
             out.writeEndObject();
         }
         try {
-            return BsonDocument.parse(text.toString()).get("value");
+            return BsonDocument.parse(unicode(text.toString())).get("value");
         } catch (JsonParseException | BSONException | IllegalArgumentException e) {
             throw new UnfitRecordException("not extended JSON: " + e.getMessage());
         }

@@ -20,6 +20,7 @@ public final class SinkSettings {
     static final String DELETES = "delete.on.null.values";
     static final String CAPTURE = "change.data.capture.handler";
     static final String DATE_FIELDS = "date.fields";
+    static final String SOURCE_TYPES = "source.types";
 
     static final String BY_POSITION = "position";
     static final String BY_KEY = "key";
@@ -75,6 +76,12 @@ public final class SinkSettings {
                                 "Fields to keep as dates: ISO 8601 text, or milliseconds since"
                                         + " 1970.")
                         .in("Documents"),
+                Setting.flag(
+                                SOURCE_TYPES,
+                                "Dates, decimals, binary and JSON of a database source get their"
+                                        + " BSON types.")
+                        .orElse("true")
+                        .in("Documents"),
                 Setting.text(
                                 CAPTURE,
                                 "Records are changes of another database, as Debezium or MongoDB's"
@@ -118,5 +125,22 @@ public final class SinkSettings {
                                     + ": a record without a value has nothing but its key"));
         }
         return faults;
+    }
+
+    /** Returns true unless the sink only inserts. */
+    public static boolean replaces(Settings settings) {
+        return !settings.text(WRITE_MODE).equals(INSERT)
+                || settings.flag(DELETES)
+                || !settings.text(CAPTURE).equals(NO_CAPTURE);
+    }
+
+    /** Returns true if ids are made of fields of the value. */
+    public static boolean idsFromFields(Settings settings) {
+        return settings.text(ID_STRATEGY).equals(BY_FIELDS);
+    }
+
+    /** Returns true if a tombstone deletes its document. */
+    public static boolean deletes(Settings settings) {
+        return settings.flag(DELETES);
     }
 }

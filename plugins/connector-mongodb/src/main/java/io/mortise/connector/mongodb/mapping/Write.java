@@ -2,12 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.mongodb.mapping;
 
+import com.mongodb.client.model.DeleteOneModel;
+import com.mongodb.client.model.ReplaceOneModel;
+import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.WriteModel;
 
 import io.mortise.spi.connector.SinkRecord;
 
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /**
  * What becomes of one record.
@@ -42,5 +47,21 @@ public record Write(
     /** For a document that is there already. */
     public Write repeated() {
         return again == null ? this : new Write(source, collection, again, null, null);
+    }
+
+    /** Returns true for an update that lacks unchanged values, and so needs the stored document. */
+    public boolean needsDocument() {
+        return model instanceof UpdateOneModel<BsonDocument> update
+                && update.getOptions().equals(Documents.EXISTING);
+    }
+
+    /** Identifies the document that it replaces, updates or deletes. Returns null otherwise. */
+    public @Nullable Object target() {
+        return switch (model) {
+            case ReplaceOneModel<BsonDocument> it -> List.of(collection, it.getFilter());
+            case UpdateOneModel<BsonDocument> it -> List.of(collection, it.getFilter());
+            case DeleteOneModel<BsonDocument> it -> List.of(collection, it.getFilter());
+            case null, default -> null;
+        };
     }
 }

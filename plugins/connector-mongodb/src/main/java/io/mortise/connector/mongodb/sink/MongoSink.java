@@ -68,4 +68,19 @@ public final class MongoSink implements SinkConnector {
     public Guarantee guarantee(Settings settings) {
         return Guarantee.EXACTLY_ONCE;
     }
+
+    @Override
+    public boolean replacesRows(Settings settings) {
+        return SinkSettings.replaces(settings);
+    }
+
+    @Override
+    public boolean needsWholeTopics(Settings settings) {
+        return replacesRows(settings) && SinkSettings.idsFromFields(settings);
+    }
+
+    @Override
+    public RetainedClear retainedClear(Settings settings) {
+        return SinkSettings.deletes(settings) ? RetainedClear.TOMBSTONE : RetainedClear.SKIP;
+    }
 }

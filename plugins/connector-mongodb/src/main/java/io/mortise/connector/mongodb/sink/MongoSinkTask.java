@@ -13,6 +13,7 @@ import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
 
+import org.bson.BsonMaximumSizeExceededException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,7 @@ final class MongoSinkTask implements SinkTask {
 
     MongoSinkTask(TaskContext context) {
         this.context = context;
-        this.mapper = new DocumentMapper(context.settings());
+        this.mapper = new DocumentMapper(context);
         this.tolerant = context.settings().text("errors.tolerance").equals("all");
     }
 
@@ -78,16 +79,45 @@ final class MongoSinkTask implements SinkTask {
                 try {
                     writeTogether(writes.subList(from, to), to == writes.size(), rejections);
                     from = to;
-                    most *= 2;
+                    most = Math.min(2 * most, writes.size());
                     to = Math.min(from + most, writes.size());
                 } catch (RefusedWriteException e) {
                     to = from + mend(writes.subList(from, to), e);
                     most = AFTER_A_REFUSAL; // where one is there may be more
+                } catch (MongoException | BsonMaximumSizeExceededException e) {
+                    if (!Failures.tooLarge(e)) {
+                        throw e;
+                    }
+                    most = shrink(writes.subList(from, to), e);
+                    to = from + most;
                 }
             }
         } catch (MongoException e) {
             throw Failures.translated("cannot write", e);
         }
+    }
+
+    /**
+     * Halves writes that are too large together, or rejects one that is too large alone.
+     *
+     * @return how many to write next
+     */
+    private static int shrink(List<Write> writes, RuntimeException failure) {
+        if (writes.size() > 1) {
+            return writes.size() / 2;
+        }
+        if (writes.getFirst().model() == null) {
+            throw failure;
+        }
+        writes.set(
+                0,
+                writes.getFirst()
+                        .refused(
+                                "the document is too large: "
+                                        + (failure instanceof MongoException server
+                                                ? Failures.text(server)
+                                                : failure.getMessage())));
+        return 1;
     }
 
     /**
@@ -160,6 +190,11 @@ final class MongoSinkTask implements SinkTask {
             throw new IllegalStateException("put before start");
         }
         return open;
+    }
+
+    @Override
+    public @Nullable Object rowKey(SinkRecord record) {
+        return mapper.map(record).target();
     }
 
     @Override

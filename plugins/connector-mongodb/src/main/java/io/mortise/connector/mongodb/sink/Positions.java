@@ -44,7 +44,7 @@ final class Positions {
 
     Positions(MongoDatabase database, TaskContext context) {
         this.collection = database.getCollection(COLLECTION, BsonDocument.class);
-        this.connector = context.connector();
+        this.connector = context.qualifiedName();
         this.epoch = new BsonInt64(context.epoch());
     }
 

@@ -9,6 +9,7 @@ import com.mongodb.ReadConcern;
 import com.mongodb.TransactionOptions;
 import com.mongodb.WriteConcern;
 import com.mongodb.bulk.BulkWriteError;
+import com.mongodb.bulk.BulkWriteResult;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** The database that a sink writes to: documents, and beside them positions. */
 final class SinkDatabase implements AutoCloseable {
@@ -110,10 +112,19 @@ final class SinkDatabase implements AutoCloseable {
         int from = 0;
         while (from < writes.size()) {
             String collection = writes.get(from).collection();
+            if (writes.get(from).needsDocument()) {
+                updateExisting(in, writes.get(from), from);
+                from++;
+                continue;
+            }
             List<WriteModel<BsonDocument>> models = new ArrayList<>();
             List<Integer> places = new ArrayList<>();
             int to = from;
-            for (; to < writes.size() && writes.get(to).collection().equals(collection); to++) {
+            for (;
+                    to < writes.size()
+                            && writes.get(to).collection().equals(collection)
+                            && !writes.get(to).needsDocument();
+                    to++) {
                 WriteModel<BsonDocument> model = writes.get(to).model();
                 if (model != null) {
                     models.add(model);
@@ -121,13 +132,31 @@ final class SinkDatabase implements AutoCloseable {
                 }
             }
             if (!models.isEmpty()) {
-                write(in, collection, models, places);
+                send(in, collection, models, places);
             }
             from = to;
         }
     }
 
-    private void write(
+    /** Written alone, because a bulk write does not tell which of its updates found no document. */
+    private void updateExisting(@Nullable ClientSession in, Write write, int index)
+            throws RefusedWriteException {
+        BulkWriteResult result =
+                send(
+                        in,
+                        write.collection(),
+                        List.of(Objects.requireNonNull(write.model())),
+                        List.of(index));
+        if (result.wasAcknowledged() && result.getMatchedCount() == 0) {
+            throw new RefusedWriteException(
+                    index,
+                    false,
+                    "the document does not exist, and the update does not contain its unchanged"
+                            + " large values; set REPLICA IDENTITY FULL on the source table");
+        }
+    }
+
+    private BulkWriteResult send(
             @Nullable ClientSession in,
             String name,
             List<WriteModel<BsonDocument>> models,
@@ -135,13 +164,9 @@ final class SinkDatabase implements AutoCloseable {
             throws RefusedWriteException {
         MongoCollection<BsonDocument> collection = database.getCollection(name, BsonDocument.class);
         try {
-            if (in == null) {
-                collection.bulkWrite(models);
-            } else {
-                collection.bulkWrite(in, models);
-            }
+            return in == null ? collection.bulkWrite(models) : collection.bulkWrite(in, models);
         } catch (MongoBulkWriteException e) {
-            if (e.getWriteErrors().isEmpty() || Failures.passing(e)) {
+            if (e.getWriteErrors().isEmpty() || Failures.passing(e) || Failures.tooLarge(e)) {
                 throw e;
             }
             BulkWriteError error = e.getWriteErrors().getFirst();

@@ -28,7 +28,19 @@ final class Changes implements AutoCloseable {
     /** The first version that splits events of more than 16 MB everywhere. */
     private static final int SPLITS = 7;
 
+    /**
+     * Only expanded events tell a field named "a.b" from field b of a. These stages remove
+     * everything else that expansion adds.
+     */
+    private static final List<BsonDocument> UNEXPAND =
+            List.of(
+                    BsonDocument.parse(
+                            "{$match: {operationType: {$in: ['insert', 'update', 'replace',"
+                                + " 'delete', 'drop', 'rename', 'dropDatabase', 'invalidate']}}}"),
+                    BsonDocument.parse("{$unset: ['collectionUUID', 'operationDescription']}"));
+
     private final MongoClient client;
+    private final boolean expanded;
     private final Settings settings;
     private final List<BsonDocument> pipeline;
     private @Nullable MongoChangeStreamCursor<RawBsonDocument> cursor;
@@ -46,7 +58,9 @@ final class Changes implements AutoCloseable {
         this.settings = settings;
         this.token = token;
         this.pipeline = new ArrayList<>(SourceSettings.pipeline(settings));
-        if (version(client) >= SPLITS) {
+        this.expanded = version(client) >= SPLITS;
+        if (expanded) {
+            pipeline.addAll(0, UNEXPAND);
             pipeline.add(new BsonDocument("$changeStreamSplitLargeEvent", new BsonDocument()));
         }
         if (token == null) {
@@ -138,6 +152,9 @@ final class Changes implements AutoCloseable {
                             ? database.getCollection(settings.text(SourceSettings.COLLECTION))
                                     .watch(pipeline, BsonDocument.class)
                             : database.watch(pipeline, BsonDocument.class);
+        }
+        if (expanded) {
+            stream.showExpandedEvents(true);
         }
         if (token != null) {
             stream.startAfter(token);

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.record.Header;
 
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -26,17 +27,21 @@ final class EventMapper {
     private static final Pattern NOT_IN_A_TOPIC = Pattern.compile("[^a-zA-Z0-9._-]");
     private static final Pattern AT_AN_END = Pattern.compile("^[.]+|[.]+$");
 
+    private static final JsonWriterSettings CANONICAL =
+            JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
+
     private final Settings settings;
+    private final boolean relaxed;
     private final boolean documentOnly;
     private final JsonWriterSettings json;
 
     EventMapper(Settings settings) {
         this.settings = settings;
+        this.relaxed = settings.text(SourceSettings.FORMAT).equals("relaxed");
         this.documentOnly = settings.flag(SourceSettings.DOCUMENT_ONLY);
         this.json =
                 switch (settings.text(SourceSettings.FORMAT)) {
-                    case "extended" ->
-                            JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
+                    case "extended" -> CANONICAL;
                     case "simplified" -> simplified();
                     default -> JsonWriterSettings.builder().outputMode(JsonMode.RELAXED).build();
                 };
@@ -61,16 +66,23 @@ final class EventMapper {
 
     /** Null if there is nothing to tell of. */
     @Nullable SourceRecord record(BsonDocument event, SourcePosition position) {
-        byte[] value = null;
+        BsonDocument content = null;
         if (!documentOnly) {
-            value = event.toJson(json).getBytes(UTF_8);
+            content = event;
         } else if (event.get("fullDocument") instanceof BsonDocument document) {
-            value = document.toJson(json).getBytes(UTF_8);
+            content = document;
         } else if (!new BsonString("delete").equals(event.get("operationType"))) {
             return null; // an update of what is deleted by now, or nothing of a document
         }
+        byte[] value = null;
+        List<Header> headers = List.of();
+        if (content != null) {
+            var types = new DocumentTypes(content);
+            headers = types.headers();
+            value = content.toJson(relaxed && !types.complete() ? CANONICAL : json).getBytes(UTF_8);
+        }
         return new SourceRecord(
-                topic(event), -1, timestamp(event), key(event), value, List.of(), position);
+                topic(event), -1, timestamp(event), key(event), value, headers, position);
     }
 
     private String topic(BsonDocument event) {

@@ -160,4 +160,12 @@ class AvroFormatTest {
         assertThat(fromJson(of77, JSON)).isEqualTo(prefixed);
         assertThatThrownBy(() -> of77.toJson(plain)).hasMessageContaining("schema");
     }
+
+    @Test
+    void takesTheDatesOfChangeCapture() throws IOException {
+        assertThat(
+                        read(fromJson(converter, JSON.replace("2026-12-23\"", "2026-12-23Z\"")))
+                                .get("day"))
+                .isEqualTo(20_810);
+    }
 }

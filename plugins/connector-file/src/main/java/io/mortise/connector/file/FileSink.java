@@ -96,4 +96,9 @@ final class FileSink implements SinkConnector {
     public SinkTask task(TaskContext context) {
         return new FileSinkTask(context, folders.resolve(context.settings().text("path")));
     }
+
+    @Override
+    public RetainedClear retainedClear(Settings settings) {
+        return settings.text("format").equals("text") ? RetainedClear.DELIVER : RetainedClear.SKIP;
+    }
 }

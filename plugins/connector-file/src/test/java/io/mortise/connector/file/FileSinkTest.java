@@ -3,6 +3,7 @@
 package io.mortise.connector.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -150,5 +151,15 @@ final class FileSinkTest extends SinkConnectorTck {
         written(Map.of(), "1");
         Files.writeString(files().getFirst(), "1\n2\n");
         assertThat(written(Map.of("roll.bytes", "1"), "1", "2")).containsExactly("1", "2");
+    }
+
+    @Test
+    void refusesTheFolderOfAnotherBroker() throws Exception {
+        Files.createFile(
+                Files.createDirectories(data.resolve("out/.positions/c")).resolve("c@0123.owner"));
+        try (var harness = new SinkHarness(connector(), "c", settings(), "t");
+                SinkRun run = harness.task()) {
+            assertThatThrownBy(run::start).hasMessageContaining("another broker");
+        }
     }
 }

@@ -137,4 +137,43 @@ final class DebeziumPipelineTest {
             }
         }
     }
+
+    @Test
+    void unwrappingKeepsNullInAColumnWithADefault() throws Exception {
+        ConnectorArchive.drop(
+                "debezium-connector-postgres", folder.resolve("data").resolve(PLUGIN));
+        try (var server = new PostgresServer();
+                ConnectorBroker broker = start()) {
+            server.execute("ALTER SYSTEM SET wal_level = logical");
+            server.stop();
+            server.start();
+            server.execute("CREATE TABLE item (n int DEFAULT 10); INSERT INTO item VALUES (NULL)");
+            broker.connector(
+                    "source",
+                    PLUGIN,
+                    "",
+                    json(
+                            Map.of(
+                                    "connector.class",
+                                    "io.debezium.connector.postgresql.PostgresConnector",
+                                    "database.hostname",
+                                    "127.0.0.1",
+                                    "database.port",
+                                    server.rows("SHOW port").getFirst(),
+                                    "database.user",
+                                    server.user(),
+                                    "database.dbname",
+                                    "postgres",
+                                    "plugin.name",
+                                    "pgoutput",
+                                    "topic.prefix",
+                                    "shop",
+                                    "transforms",
+                                    "unwrap",
+                                    "transforms.unwrap.type",
+                                    "io.debezium.transforms.ExtractNewRecordState")));
+            assertThat(broker.read("shop.public.item", 1).getFirst().value())
+                    .isEqualTo("{\"n\":null}");
+        }
+    }
 }

@@ -48,8 +48,10 @@ final class KafkaSinkTask implements SinkTask {
         settings = context.settings();
         positions =
                 new PositionsTopic(
-                        settings.text(KafkaSink.POSITIONS), context.connector(), context.index());
-        transactionalId = "mortise-" + context.connector() + "-" + context.index();
+                        settings.text(KafkaSink.POSITIONS),
+                        context.qualifiedName(),
+                        context.index());
+        transactionalId = "mortise-" + context.qualifiedName() + "-" + context.index();
         epoch = context.epoch();
         tolerant = settings.text("errors.tolerance").equals("all");
         transactional = settings.flag(KafkaSink.TRANSACTIONS);

@@ -312,7 +312,8 @@ class OpenSearchRecordsTest {
 
     @Test
     void aKeyThatIsNoTextDoesNotFit() {
-        var mapper = new ActionMapper(new Settings(Map.of("document.id.strategy", "key")));
+        var mapper =
+                new ActionMapper(new Settings(Map.of("document.id.strategy", "key")), name -> name);
         byte[] key = {0, 0, 0, (byte) 200};
         var record = new SinkRecord(topic, topic, 0, 0, 0, key, "{}".getBytes(UTF_8), List.of());
         assertThat(mapper.map(record).unfit()).contains("its key is no _id");

@@ -63,7 +63,7 @@ final class PulsarSinkTask implements SinkTask {
         largestTakenBytes = 0;
         names =
                 settings.flag("deduplication")
-                        ? new ProducerNames(context.connector(), context.journal("producers"))
+                        ? new ProducerNames(context.qualifiedName(), context.journal("producers"))
                         : null;
         if (!partitions.isEmpty()) {
             Connection.reach(client, target(partitions.getFirst().topic()));

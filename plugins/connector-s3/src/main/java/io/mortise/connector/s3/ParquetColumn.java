@@ -7,6 +7,7 @@ import static org.apache.parquet.schema.LogicalTypeAnnotation.dateType;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.decimalType;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.jsonType;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.stringType;
+import static org.apache.parquet.schema.LogicalTypeAnnotation.timeType;
 import static org.apache.parquet.schema.LogicalTypeAnnotation.timestampType;
 import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.BINARY;
 import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.BOOLEAN;
@@ -16,6 +17,9 @@ import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.INT64;
 import static org.apache.parquet.schema.Types.optional;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
+import io.mortise.spi.connector.FieldType;
+import io.mortise.spi.connector.FieldTypes;
 
 import org.apache.parquet.schema.PrimitiveType;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +79,32 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
         return columns;
     }
 
+    /** Returns the column for a field with a type of the source. */
+    static ParquetColumn of(String name, FieldType type) {
+        if (type.array()) {
+            return of(name, "json");
+        }
+        return of(
+                name,
+                switch (type.kind()) {
+                    case BOOLEAN -> "boolean";
+                    case INT32 -> "int";
+                    case INT64 -> "long";
+                    case FLOAT32, FLOAT64 -> "double";
+                    case DECIMAL ->
+                            type.precision() == 0 || type.precision() > MAX_PRECISION
+                                    ? "decimal(38,18)"
+                                    : "decimal(" + type.precision() + "," + type.scale() + ")";
+                    case BYTES -> "binary";
+                    case DATE -> "date";
+                    case TIME -> "time";
+                    case LOCAL_TIMESTAMP -> "localtimestamp";
+                    case TIMESTAMP -> "timestamp";
+                    case JSON, JSON_TEXT -> "json";
+                    default -> "string";
+                });
+    }
+
     private static ParquetColumn of(String name, String type) {
         return switch (type) {
             case "string" ->
@@ -103,6 +133,18 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
                             optional(INT64).as(timestampType(true, MICROS)).named(name),
                             type,
                             ParquetValues::epochMicros);
+            case "localtimestamp" ->
+                    new ParquetColumn(
+                            optional(INT64).as(timestampType(false, MICROS)).named(name),
+                            type,
+                            ParquetValues::localMicros);
+            case "time" ->
+                    new ParquetColumn(
+                            optional(INT64).as(timeType(false, MICROS)).named(name),
+                            type,
+                            ParquetValues::microOfDay);
+            case "binary" ->
+                    new ParquetColumn(optional(BINARY).named(name), type, ParquetValues::bytes);
             default -> decimal(name, type);
         };
     }
@@ -114,7 +156,7 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
                     "the type of "
                             + name
                             + " must be string, boolean, int, long, double, decimal(P,S), date,"
-                            + " timestamp or json");
+                            + " time, localtimestamp, binary, timestamp or json");
         }
         int precision = Integer.parseInt(parts.group(1));
         int scale = Integer.parseInt(parts.group(2));
@@ -129,12 +171,37 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
     }
 
     /** Its cell in the row of a JSON object. */
-    @Nullable Object cell(JsonNode value) throws UnfitException {
+    @Nullable Object cell(JsonNode value, FieldTypes types) throws UnfitException {
+        FieldType declared = types.topLevel().get(type.getName());
+        if (declared != null && declared.unchanged()) {
+            throw new UnfitException(
+                    "the update does not contain the unchanged value of "
+                            + type.getName()
+                            + "; set REPLICA IDENTITY FULL on the source table");
+        }
         JsonNode member = value.get(type.getName());
         try {
-            return member == null || member.isNull() ? null : conversion.apply(member);
+            return member == null || member.isNull() ? null : convert(member, declared);
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException unfit) {
             throw new UnfitException("its member " + type.getName() + " does not fit " + typeName);
         }
+    }
+
+    private Object convert(JsonNode member, @Nullable FieldType declared) {
+        if (declared == null || declared.array()) {
+            return conversion.apply(member);
+        }
+        if (typeName.equals("json")) {
+            return declared.kind() == FieldType.Kind.JSON_TEXT
+                    ? ParquetValues.string(member)
+                    : ParquetValues.json(member);
+        }
+        if (typeName.equals("date")
+                && declared.kind() == FieldType.Kind.DATE
+                && member.isNumber()) {
+            return ParquetValues.int32(member);
+        }
+        return conversion.apply(
+                declared.kind() == FieldType.Kind.JSON ? member : ParquetValues.unwrap(member));
     }
 }

@@ -4,6 +4,7 @@ package io.mortise.connector.s3;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.record.Header;
@@ -11,9 +12,7 @@ import io.mortise.spi.record.Header;
 import org.apache.parquet.io.api.Binary;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
-import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
-import org.apache.parquet.schema.Types;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -46,15 +45,14 @@ final class ParquetFormat implements ObjectFormat {
     private final List<ParquetColumn> columns;
     private final MessageType schema;
     private final PageCompressor compressor;
+    private final FieldTypes.Reader types = new FieldTypes.Reader();
 
     ParquetFormat(Settings settings) {
         columns = ParquetColumn.parse(settings.text(ParquetColumn.SETTING));
         compressor = new PageCompressor(settings.text("object.compression"));
         List<Type> fields = new ArrayList<>();
         columns.forEach(it -> fields.add(it.type()));
-        if (columns.isEmpty()) {
-            fields.add(Types.optional(PrimitiveTypeName.BINARY).named("_value"));
-        }
+
         fields.addAll(RECORD.getFields());
         schema = new MessageType(RECORD.getName(), fields);
     }
@@ -76,6 +74,9 @@ final class ParquetFormat implements ObjectFormat {
 
     @Override
     public Encoder begin() {
+        if (columns.isEmpty()) {
+            return new DerivedColumnsEncoder(compressor);
+        }
         var file = new ParquetFile(schema, compressor);
         return new Encoder() {
             @Override
@@ -92,21 +93,23 @@ final class ParquetFormat implements ObjectFormat {
 
     private List<@Nullable Object> row(SinkRecord record) throws UnfitException {
         List<@Nullable Object> row = new ArrayList<>(schema.getFieldCount());
-        if (columns.isEmpty()) {
-            row.add(binary(record.value()));
-        } else {
-            JsonNode value = RecordValues.object(record);
-            for (ParquetColumn column : columns) {
-                row.add(column.cell(value));
-            }
+        JsonNode value = RecordValues.object(record);
+        FieldTypes declared = types.read(record.headers());
+        for (ParquetColumn column : columns) {
+            row.add(column.cell(value, declared));
         }
+        addRecordCells(row, record);
+        return row;
+    }
+
+    /** Appends the cells of the columns in {@link #RECORD}. */
+    static void addRecordCells(List<@Nullable Object> row, SinkRecord record) {
         row.add(Binary.fromString(record.topic()));
         row.add(record.partition());
         row.add(record.offset());
         row.add(record.timestampMillis() < 0 ? null : record.timestampMillis());
         row.add(binary(record.key()));
         row.add(List.of(record.headers().stream().map(it -> List.of(element(it))).toList()));
-        return row;
     }
 
     private static List<Binary> element(Header header) {
@@ -114,7 +117,7 @@ final class ParquetFormat implements ObjectFormat {
                 Binary.fromString(header.name()), Binary.fromConstantByteArray(header.value()));
     }
 
-    private static @Nullable Binary binary(byte @Nullable [] bytes) {
+    static @Nullable Binary binary(byte @Nullable [] bytes) {
         return bytes == null ? null : Binary.fromConstantByteArray(bytes);
     }
 }

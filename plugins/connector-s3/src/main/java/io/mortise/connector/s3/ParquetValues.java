@@ -3,17 +3,24 @@
 package io.mortise.connector.s3;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.LongNode;
 
 import org.apache.parquet.io.api.Binary;
 
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.List;
 
 /**
- * JSON as values of Parquet's physical types. Only doubles are rounded; what does not fit is an
+ * JSON as values of Parquet's physical types. Nothing is rounded; what does not fit is an
  * IllegalArgumentException, ArithmeticException or DateTimeException.
  */
 final class ParquetValues {
@@ -23,11 +30,37 @@ final class ParquetValues {
     private ParquetValues() {}
 
     static Binary string(JsonNode member) {
-        return member.isTextual() ? Binary.fromString(member.textValue()) : json(member);
+        return member.isTextual() ? utf8(member.textValue()) : json(member);
     }
 
     static Binary json(JsonNode member) {
-        return Binary.fromString(member.toString());
+        return utf8(member.toString());
+    }
+
+    private static Binary utf8(String text) {
+        require(text.codePoints().noneMatch(it -> Character.getType(it) == Character.SURROGATE));
+        return Binary.fromString(text);
+    }
+
+    static Binary bytes(JsonNode member) {
+        require(member.isTextual());
+        return Binary.fromConstantByteArray(Base64.getDecoder().decode(member.textValue()));
+    }
+
+    /**
+     * Returns the scalar inside a wrapper of MongoDB's extended JSON, or else the member itself.
+     */
+    static JsonNode unwrap(JsonNode member) {
+        if (!member.isObject() || member.size() != 1) {
+            return member;
+        }
+        JsonNode inner = member.elements().next();
+        return switch (member.fieldNames().next()) {
+            case "$oid", "$date", "$numberDecimal", "$numberDouble" -> unwrap(inner);
+            case "$numberInt", "$numberLong" -> LongNode.valueOf(int64(inner));
+            case "$binary" -> inner.path("base64");
+            default -> member;
+        };
     }
 
     static boolean flag(JsonNode member) {
@@ -44,8 +77,18 @@ final class ParquetValues {
     }
 
     static double float64(JsonNode member) {
-        double value = number(member).doubleValue();
+        if (member.isTextual()
+                && List.of("NaN", "Infinity", "-Infinity").contains(member.textValue())) {
+            return Double.parseDouble(member.textValue());
+        }
+        BigDecimal exact = number(member);
+        double value = exact.doubleValue();
         require(Double.isFinite(value));
+        require(
+                BigDecimal.valueOf(value).compareTo(exact) == 0
+                        || new BigDecimal(value, new MathContext(exact.precision()))
+                                        .compareTo(exact)
+                                == 0);
         return value;
     }
 
@@ -57,14 +100,33 @@ final class ParquetValues {
     }
 
     static int epochDay(JsonNode member) {
-        return Math.toIntExact(LocalDate.parse(member.asText()).toEpochDay());
+        return Math.toIntExact(LocalDate.parse(withoutZone(member)).toEpochDay());
+    }
+
+    static long microOfDay(JsonNode member) {
+        long nanos = LocalTime.parse(withoutZone(member)).toNanoOfDay();
+        require(nanos % 1_000 == 0);
+        return nanos / 1_000;
+    }
+
+    static long localMicros(JsonNode member) {
+        return micros(LocalDateTime.parse(withoutZone(member)).toInstant(ZoneOffset.UTC));
+    }
+
+    /** Change capture appends a Z to dates and times that have no zone. */
+    private static String withoutZone(JsonNode member) {
+        String text = member.asText();
+        return text.endsWith("Z") ? text.substring(0, text.length() - 1) : text;
     }
 
     static long epochMicros(JsonNode member) {
-        Instant time =
+        return micros(
                 member.isNumber()
                         ? Instant.ofEpochMilli(int64(member))
-                        : OffsetDateTime.parse(member.asText()).toInstant();
+                        : OffsetDateTime.parse(member.asText()).toInstant());
+    }
+
+    private static long micros(Instant time) {
         require(time.truncatedTo(ChronoUnit.MICROS).equals(time));
         return ChronoUnit.MICROS.between(Instant.EPOCH, time);
     }

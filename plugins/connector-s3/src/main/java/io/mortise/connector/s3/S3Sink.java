@@ -143,4 +143,13 @@ final class S3Sink implements SinkConnector {
     public SinkTask task(TaskContext context) {
         return new S3SinkTask(context);
     }
+
+    @Override
+    public RetainedClear retainedClear(Settings settings) {
+        String format = settings.text("object.format");
+        boolean takesAnyValue =
+                format.equals("envelope")
+                        || (format.equals("parquet") && !settings.has(ParquetColumn.SETTING));
+        return takesAnyValue ? RetainedClear.DELIVER : RetainedClear.SKIP;
+    }
 }

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 
 /** A real MinIO on loopback with a bucket. */
-final class MinioServer implements AutoCloseable {
+public final class MinioServer implements AutoCloseable {
     static final String BUCKET = "records";
     private static final String KEY = "mortise-test";
 
@@ -37,7 +37,7 @@ final class MinioServer implements AutoCloseable {
     private final S3Client client;
     private ServerProcess process;
 
-    MinioServer() throws IOException, InterruptedException {
+    public MinioServer() throws IOException, InterruptedException {
         data = Files.createTempDirectory("mortise-minio");
         port = FreePorts.next();
         process = started();
@@ -85,7 +85,7 @@ final class MinioServer implements AutoCloseable {
     }
 
     /** What a user writes to reach it. */
-    Map<String, String> settings() {
+    public Map<String, String> settings() {
         return Map.of(
                 "endpoint",
                 "http://127.0.0.1:" + port,
@@ -119,6 +119,19 @@ final class MinioServer implements AutoCloseable {
             found.put(object.key(), new String(bytes, UTF_8));
         }
         return found;
+    }
+
+    /** Downloads the objects below a prefix. */
+    public List<byte[]> download(String prefix) {
+        return client
+                .listObjectsV2Paginator(it -> it.bucket(BUCKET).prefix(prefix))
+                .contents()
+                .stream()
+                .map(
+                        object ->
+                                client.getObjectAsBytes(it -> it.bucket(BUCKET).key(object.key()))
+                                        .asByteArray())
+                .toList();
     }
 
     void stop() throws InterruptedException {

@@ -152,4 +152,16 @@ class ParquetTest {
                 .extracting(SettingFault::setting)
                 .containsExactly("parquet.columns");
     }
+
+    @Test
+    void valuesOfChangeCaptureFitAndNothingIsChanged() throws Exception {
+        var object = begin("d:date, f:double, s:string", "none");
+        object.add(record(0, "{\"d\": \"2026-03-29Z\"}"));
+        for (String value : List.of("{\"f\": 9007199254740993}", "{\"s\": \"cut \\ud83d\"}")) {
+            assertThatThrownBy(() -> object.add(record(1, value)))
+                    .isInstanceOf(UnfitException.class);
+        }
+        assertThat(DuckDb.query(folder, object.finish(), "select d from $file"))
+                .containsExactly("2026-03-29");
+    }
 }

@@ -181,6 +181,15 @@ public final class ConnectorBroker implements AutoCloseable {
 
     /** Publishes at QoS 1. */
     public void publish(String mqttTopic, String payload) {
+        publish(mqttTopic, payload, false);
+    }
+
+    /** Clears the retained message of an MQTT topic. */
+    public void clearRetained(String mqttTopic) {
+        publish(mqttTopic, "", true);
+    }
+
+    private void publish(String mqttTopic, String payload, boolean retain) {
         Mqtt5BlockingClient open = mqtt;
         if (open == null) {
             open =
@@ -194,6 +203,7 @@ public final class ConnectorBroker implements AutoCloseable {
         }
         open.publishWith()
                 .topic(mqttTopic)
+                .retain(retain)
                 .qos(MqttQos.AT_LEAST_ONCE)
                 .payload(payload.getBytes(UTF_8))
                 .send();

@@ -76,18 +76,20 @@ final class LogicalTypes {
         }
         String name = nameOf(schema);
         String text = value.isTextual() ? value.textValue() : "";
+        // Change capture appends a Z to dates and times that have no zone.
+        String local = text.endsWith("Z") ? text.substring(0, text.length() - 1) : text;
         try {
             if (name.equals("date")) {
-                return LocalDate.parse(text).toEpochDay();
+                return LocalDate.parse(local).toEpochDay();
             }
             long perSecond = perSecond(name);
             if (perSecond > 0 && name.startsWith("time-")) {
-                return exact(0, LocalTime.parse(text).toNanoOfDay(), perSecond, path, value);
+                return exact(0, LocalTime.parse(local).toNanoOfDay(), perSecond, path, value);
             }
             if (perSecond > 0) {
                 Instant instant =
                         name.startsWith("local-")
-                                ? LocalDateTime.parse(text).toInstant(ZoneOffset.UTC)
+                                ? LocalDateTime.parse(local).toInstant(ZoneOffset.UTC)
                                 : OffsetDateTime.parse(text).toInstant();
                 return exact(instant.getEpochSecond(), instant.getNano(), perSecond, path, value);
             }

@@ -38,6 +38,7 @@ public final class FileSinkTask implements SinkTask {
     public Map<SinkPartition, Long> start(List<SinkPartition> asked) throws RetriableException {
         Map<SinkPartition, Long> positions = new HashMap<>();
         try {
+            PositionFile.claim(folder, context);
             for (SinkPartition partition : PositionFile.known(folder, context.connector())) {
                 positions.put(partition, files(partition).next());
             }

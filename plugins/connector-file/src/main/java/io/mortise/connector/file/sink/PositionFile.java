@@ -4,7 +4,10 @@ package io.mortise.connector.file.sink;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
+import io.mortise.spi.connector.TaskContext;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,6 +28,7 @@ import java.util.stream.Stream;
 final class PositionFile {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final String FOLDER = ".positions";
+    private static final String OWNER = ".owner";
 
     private final Path path;
 
@@ -52,6 +56,26 @@ final class PositionFile {
      * @param since when it was begun, in ms since 1970
      */
     record OpenFile(String name, long length, long since) {}
+
+    /**
+     * Marks the positions as this broker's with an empty file {@code CONNECTOR@BROKER.owner}.
+     *
+     * @throws RefusedException if another broker's connector has written to the folder
+     */
+    static void claim(Path folder, TaskContext context) throws IOException {
+        Path positions = Files.createDirectories(folder(folder, context.connector()));
+        Path own = positions.resolve(context.qualifiedName() + OWNER);
+        try (Stream<Path> files = Files.list(positions)) {
+            if (files.anyMatch(it -> it.toString().endsWith(OWNER) && !it.equals(own))) {
+                throw new RefusedException(
+                        Reason.RESOURCE_EXISTS,
+                        folder
+                                + " holds the files and positions of another broker: set another"
+                                + " path");
+            }
+        }
+        Files.write(own, new byte[0]);
+    }
 
     /** All partitions that a connector has written. */
     static List<SinkPartition> known(Path folder, String connector) throws IOException {

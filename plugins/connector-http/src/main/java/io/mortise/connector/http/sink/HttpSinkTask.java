@@ -88,7 +88,7 @@ final class HttpSinkTask implements SinkTask {
                 "%s-%s-%d-%d"
                         .formatted(
                                 context.connector(),
-                                first.topic(),
+                                context.qualifiedTopic(first.topic()),
                                 first.partition(),
                                 first.offset());
         boolean alone = records.size() == 1;

@@ -7,6 +7,7 @@ import io.mortise.spi.record.Header;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -27,6 +28,9 @@ public final class Converters {
     private static final String KEY = "key.converter";
     private static final String VALUE = "value.converter";
     private static final String HEADER = "header.converter";
+
+    /** Kafka Connect's default for this setting turns NULL into the column's default value. */
+    static final String REPLACE_NULL = "replace.null.with.default";
 
     /** The settings that name converters. */
     public static final List<String> SETTINGS = List.of(KEY, VALUE, HEADER);
@@ -53,7 +57,9 @@ public final class Converters {
         boolean named = !parts.config().getOrDefault(setting, "").isBlank();
         Converter converter =
                 named ? parts.make(setting, Converter.class) : parts.keep(new PlainConverter());
-        converter.configure(parts.below(setting), key);
+        Map<String, Object> settings = parts.below(setting);
+        settings.putIfAbsent(REPLACE_NULL, "false");
+        converter.configure(settings, key);
         return converter;
     }
 
@@ -108,6 +114,7 @@ public final class Converters {
                     each.key(),
                     header.fromConnectHeader(topic, each.key(), each.schema(), each.value()));
         }
+        fillSnapshotFlag(record.value());
         byte[] keyBytes = key.fromConnectData(topic, converted, record.keySchema(), record.key());
         byte[] valueBytes =
                 value.fromConnectData(topic, converted, record.valueSchema(), record.value());
@@ -129,6 +136,20 @@ public final class Converters {
             header(parts);
         } else {
             converter(parts, setting, setting.equals(KEY));
+        }
+    }
+
+    /**
+     * Debezium leaves {@code source.snapshot} unset, and relies on a converter that replaces null
+     * with the default.
+     */
+    private static void fillSnapshotFlag(@Nullable Object value) {
+        if (value instanceof Struct change
+                && change.schema().field("source") != null
+                && change.get("source") instanceof Struct source
+                && String.valueOf(source.schema().name()).startsWith("io.debezium.")
+                && source.schema().field("snapshot") != null) {
+            source.put("snapshot", source.get("snapshot"));
         }
     }
 }

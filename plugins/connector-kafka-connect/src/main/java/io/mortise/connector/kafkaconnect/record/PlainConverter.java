@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * What a connector has that names no converter. To topics: texts and bytes as they are, all else as
@@ -34,8 +35,19 @@ final class PlainConverter implements Converter {
     @Override
     public void configure(Map<String, ?> configs, boolean isKey) {
         key = isKey;
-        plain.configure(Map.of("schemas.enable", false, "decimal.format", "NUMERIC"), isKey);
-        described.configure(Map.of("schemas.enable", true), isKey);
+        Object replaceNull =
+                Objects.requireNonNullElse(configs.get(Converters.REPLACE_NULL), false);
+        plain.configure(
+                Map.of(
+                        "schemas.enable",
+                        false,
+                        "decimal.format",
+                        "NUMERIC",
+                        Converters.REPLACE_NULL,
+                        replaceNull),
+                isKey);
+        described.configure(
+                Map.of("schemas.enable", true, Converters.REPLACE_NULL, replaceNull), isKey);
     }
 
     @Override

@@ -51,6 +51,7 @@ public final class Transforms<R extends ConnectRecord<R>> {
                 throw new ConfigException(
                         prefix + ".predicate", predicate, "predicates does not name it");
             }
+            settings.putIfAbsent(Converters.REPLACE_NULL, "false");
             made.configure(settings);
             steps.add(
                     new Step<>(

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.Struct;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -30,5 +33,19 @@ final class PlainConverterTest {
     void bytesThatAreNoTextStayBytes() {
         byte[] picture = {(byte) 0xff, (byte) 0xd8, 0, 1};
         assertThat(read(picture)).isEqualTo(picture);
+    }
+
+    @Test
+    void nullDoesNotBecomeTheDefault() {
+        Schema row =
+                SchemaBuilder.struct()
+                        .field("n", SchemaBuilder.int32().optional().defaultValue(10).build())
+                        .build();
+        try (var converter = new PlainConverter()) {
+            converter.configure(Map.of(), false);
+            assertThat(converter.fromConnectData("topic", row, new Struct(row)))
+                    .asString(UTF_8)
+                    .isEqualTo("{\"n\":null}");
+        }
     }
 }

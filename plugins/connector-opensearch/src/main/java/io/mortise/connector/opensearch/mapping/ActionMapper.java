@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.record.Header;
@@ -18,6 +19,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** Records to actions of a bulk request, as the settings say. */
 public final class ActionMapper {
@@ -28,12 +31,15 @@ public final class ActionMapper {
     /** Of a dead letter: where it was before. */
     private static final String FIRST_OFFSET = "__connect.errors.offset";
 
+    private final UnaryOperator<String> qualifiedTopic;
     private final IndexPattern index;
     private final boolean byKey;
     private final String method;
     private final boolean deletes;
+    private final FieldTypes.Reader types = new FieldTypes.Reader();
 
-    public ActionMapper(Settings settings) {
+    public ActionMapper(Settings settings, UnaryOperator<String> qualifiedTopic) {
+        this.qualifiedTopic = qualifiedTopic;
         this.index = new IndexPattern(settings.text(SinkSettings.INDEX));
         this.byKey = SinkSettings.byKey(settings);
         this.method = settings.text(SinkSettings.METHOD);
@@ -60,6 +66,15 @@ public final class ActionMapper {
                     "it has no value; "
                             + SinkSettings.DELETES
                             + "=true deletes the document of its key");
+        }
+        List<String> unchanged = types.read(source.headers()).unchanged();
+        if (byKey && versioned() && !unchanged.isEmpty()) {
+            return action.refused(
+                    "the update does not contain the unchanged values of "
+                            + unchanged
+                            + "; set "
+                            + SinkSettings.METHOD
+                            + "=upsert, or REPLICA IDENTITY FULL on the source table");
         }
         try {
             var lines = new ByteArrayOutputStream();
@@ -115,7 +130,11 @@ public final class ActionMapper {
         byte[] key = source.key();
         return byKey && key != null
                 ? new String(key, UTF_8)
-                : source.topic() + "#" + source.partition() + "#" + source.offset();
+                : qualifiedTopic.apply(source.topic())
+                        + "#"
+                        + source.partition()
+                        + "#"
+                        + source.offset();
     }
 
     /** Grows with each record of a key, which are all in one partition. */

@@ -91,4 +91,9 @@ public final class SinkSettings {
     public static boolean byKey(Settings settings) {
         return settings.text(STRATEGY).equals(BY_KEY);
     }
+
+    /** Returns true if a tombstone deletes its document. */
+    public static boolean deletes(Settings settings) {
+        return settings.flag(DELETES);
+    }
 }

@@ -62,4 +62,9 @@ public final class OpenSearchSink implements SinkConnector {
     public Guarantee guarantee(Settings settings) {
         return SinkSettings.appends(settings) ? Guarantee.AT_LEAST_ONCE : Guarantee.EXACTLY_ONCE;
     }
+
+    @Override
+    public RetainedClear retainedClear(Settings settings) {
+        return SinkSettings.deletes(settings) ? RetainedClear.TOMBSTONE : RetainedClear.SKIP;
+    }
 }

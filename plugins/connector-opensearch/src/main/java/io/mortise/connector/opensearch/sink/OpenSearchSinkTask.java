@@ -38,7 +38,7 @@ final class OpenSearchSinkTask implements SinkTask {
 
     OpenSearchSinkTask(TaskContext context) {
         this.context = context;
-        this.mapper = new ActionMapper(context.settings());
+        this.mapper = new ActionMapper(context.settings(), context::qualifiedTopic);
         this.tolerant = context.settings().text("errors.tolerance").equals("all");
     }
 

@@ -7,6 +7,7 @@ import static io.mortise.connector.redis.client.RedisClient.bytes;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.redis.mapping.Write.Step;
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 
@@ -26,6 +27,7 @@ public final class RecordMapper {
     private final KeyPattern pattern;
     private final long length;
     private final long expire;
+    private final FieldTypes.Reader types = new FieldTypes.Reader();
 
     public RecordMapper(Settings settings) {
         this.type = settings.text(SinkSettings.TYPE);
@@ -48,6 +50,14 @@ public final class RecordMapper {
             if (value == null) {
                 steps.add(deletion(key));
                 return new Write(source, null, steps, null);
+            }
+            List<String> unchanged = types.read(source.headers()).unchanged();
+            if (type.equals(SinkSettings.STRING) && !unchanged.isEmpty()) {
+                throw new UnfitRecordException(
+                        "the update does not contain the unchanged values of "
+                                + unchanged
+                                + "; write hashes, or set REPLICA IDENTITY FULL on the source"
+                                + " table");
             }
             add(key, value, steps);
             if (expire > 0 && !type.equals(SinkSettings.CHANNEL)) {

@@ -80,4 +80,9 @@ public final class SinkSettings {
         String byDefault = ofEachKey ? "${topic}:${key}" : "${topic}";
         return new KeyPattern(settings.has(KEY) ? settings.text(KEY) : byDefault);
     }
+
+    /** Returns true if each record becomes a hash. */
+    public static boolean writesHashes(Settings settings) {
+        return settings.text(TYPE).equals(HASH);
+    }
 }

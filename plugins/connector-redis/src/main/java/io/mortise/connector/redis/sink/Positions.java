@@ -33,7 +33,7 @@ final class Positions {
     Positions(RedisClient client, TaskContext context) {
         this.client = client;
         this.context = context;
-        this.offsets = bytes(PREFIX + "offsets:" + context.connector());
+        this.offsets = bytes(PREFIX + "offsets:" + context.qualifiedName());
     }
 
     /** Where each of the connector's partitions goes on. */
@@ -89,7 +89,7 @@ final class Positions {
     }
 
     private byte[] epoch(SinkPartition partition) {
-        return bytes(PREFIX + "epoch:" + context.connector() + ":" + name(partition));
+        return bytes(PREFIX + "epoch:" + context.qualifiedName() + ":" + name(partition));
     }
 
     private static String name(SinkPartition partition) {

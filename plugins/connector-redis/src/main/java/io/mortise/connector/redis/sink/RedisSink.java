@@ -60,4 +60,11 @@ public final class RedisSink implements SinkConnector {
     public Guarantee guarantee(Settings settings) {
         return Guarantee.EXACTLY_ONCE;
     }
+
+    @Override
+    public RetainedClear retainedClear(Settings settings) {
+        return SinkSettings.writesHashes(settings)
+                ? RetainedClear.TOMBSTONE
+                : RetainedClear.DELIVER;
+    }
 }

@@ -80,4 +80,49 @@
             <scope>test</scope>
         </dependency>
     </dependencies>
+
+    <profiles>
+        <profile>
+            <!-- The sinks of the type matrix. A build without tests does not need them. -->
+            <id>tests</id>
+            <activation>
+                <property>
+                    <name>!maven.test.skip</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>io.mortise</groupId>
+                    <artifactId>mortise-connector-jdbc</artifactId>
+                    <version>${mortise.version}</version>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>io.mortise</groupId>
+                    <artifactId>mortise-connector-mongodb</artifactId>
+                    <version>${mortise.version}</version>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>io.mortise</groupId>
+                    <artifactId>mortise-connector-s3</artifactId>
+                    <version>${mortise.version}</version>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>io.mortise</groupId>
+                    <artifactId>mortise-connector-s3</artifactId>
+                    <version>${mortise.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <!-- An independent reader of Parquet. -->
+                    <groupId>org.duckdb</groupId>
+                    <artifactId>duckdb_jdbc</artifactId>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

@@ -4,16 +4,25 @@ package io.mortise.tests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.connector.jdbc.PostgresServer;
+import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.connector.testing.MySqlServer;
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.testing.FreePorts;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Connectors that came with the broker and run where somebody uses them. */
@@ -72,5 +81,104 @@ class OfferedConnectorTest {
                     .isEqualTo(installed + "uninstalled\n");
             assertThat(broker.plugins().offered()).contains(PLUGIN);
         }
+    }
+
+    @Test
+    void aMissingDriverIsReportedBeforeTheTopicExists() throws Exception {
+        try (var _ = start()) {
+            assertThat(
+                            mortise(
+                                    "connector",
+                                    "create",
+                                    "orders",
+                                    "--plugin",
+                                    "connector-jdbc",
+                                    "--topics",
+                                    "none",
+                                    "--set",
+                                    "pk.fields=id",
+                                    "--set",
+                                    "connection.url=jdbc:mysql://127.0.0.1:"
+                                            + FreePorts.next()
+                                            + "/shop"))
+                    .contains("FAILED", "com.mysql:mysql-connector-j");
+        }
+    }
+
+    /**
+     * Debezium finds the plugin's converters and snapshot query only through the bundle's loaders.
+     */
+    @Test
+    @Tag("deep")
+    void changeCaptureIsExactInsideItsBundle() throws Exception {
+        Path driver =
+                Path.of(
+                        com.mysql.cj.jdbc.Driver.class
+                                .getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation()
+                                .toURI());
+        try (var postgres = new PostgresServer();
+                var mysql = MySqlServer.mysql();
+                var connection = DriverManager.getConnection(mysql.url(""), "root", "");
+                var statement = connection.createStatement();
+                var _ = start()) {
+            Files.copy(
+                    driver,
+                    Files.createDirectories(data.resolve("connector-debezium/drivers"))
+                            .resolve("mysql.jar"));
+            postgres.execute("ALTER SYSTEM SET wal_level = logical");
+            postgres.stop();
+            postgres.start();
+            postgres.execute(
+                    "CREATE TABLE item AS SELECT 19.99::numeric AS n; CREATE TABLE copy (n"
+                            + " numeric)");
+            statement.execute("CREATE DATABASE shop");
+            statement.execute("CREATE TABLE shop.item (n float) AS SELECT 1234567 AS n");
+            create(
+                    "a",
+                    "connector-debezium",
+                    "type=postgresql",
+                    "database.hostname=127.0.0.1",
+                    "database.port=" + postgres.rows("SHOW port").getFirst(),
+                    "database.user=shop",
+                    "database.dbname=postgres",
+                    "table.include.list=public.item",
+                    "unwrap=true");
+            create(
+                    "b",
+                    "connector-debezium",
+                    "type=mysql",
+                    "database.hostname=127.0.0.1",
+                    "database.port=" + mysql.port(),
+                    "database.user=root",
+                    "database.server.id=7",
+                    "table.include.list=shop.item",
+                    "unwrap=true");
+            create(
+                    "copy",
+                    "connector-jdbc",
+                    "topics.regex=.*item",
+                    "connection.url=" + postgres.url(),
+                    "connection.user=shop",
+                    "table.name.format=copy",
+                    "insert.mode=insert");
+            ConnectorBroker.await(
+                    () ->
+                            postgres.rows("SELECT n FROM copy ORDER BY n")
+                                    .equals(List.of("19.99", "1234567.0")),
+                    () -> mortise("connector", "list"));
+        }
+    }
+
+    private void create(String name, String plugin, String... settings) {
+        List<String> words =
+                new ArrayList<>(List.of("connector", "create", name, "--plugin", plugin));
+        for (String setting : settings) {
+            words.addAll(List.of("--set", setting));
+        }
+        assertThat(mortise(words.toArray(String[]::new)))
+                .contains("is created")
+                .doesNotContain("FAILED");
     }
 }

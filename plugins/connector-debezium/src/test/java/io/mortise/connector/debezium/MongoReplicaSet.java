@@ -11,6 +11,7 @@ import io.mortise.connector.testing.ServerProcess;
 import io.mortise.connector.testing.TestTools;
 import io.mortise.spi.testing.FreePorts;
 
+import org.bson.BsonDocument;
 import org.bson.Document;
 
 import java.nio.file.Files;
@@ -73,6 +74,10 @@ final class MongoReplicaSet implements AutoCloseable {
 
     MongoCollection<Document> items() {
         return client.getDatabase("shop").getCollection("item");
+    }
+
+    MongoCollection<BsonDocument> collection(String name) {
+        return client.getDatabase("shop").getCollection(name, BsonDocument.class);
     }
 
     void kill() throws InterruptedException {

@@ -20,6 +20,7 @@ final class DriverLoader extends URLClassLoader {
     private static final List<String> USERS =
             List.of(
                     "io.debezium.",
+                    "io.mortise.connector.debezium.columns.",
                     JournalSchemaHistory.class.getName(),
                     DriverSweeper.class.getName());
 

@@ -29,6 +29,12 @@ public final class Failures {
                             true,
                             "or what answers there is no MySQL"),
                     new Known(
+                            "Failed to properly convert data value",
+                            false,
+                            "leave the column out with column.exclude.list, or set"
+                                    + " event.converting.failure.handling.mode=warn to write null"
+                                    + " instead"),
+                    new Known(
                             "wal_level",
                             false,
                             "PostgreSQL writes no logical log: set wal_level = logical in"

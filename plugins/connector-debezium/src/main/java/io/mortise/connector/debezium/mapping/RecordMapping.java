@@ -5,6 +5,7 @@ package io.mortise.connector.debezium.mapping;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.debezium.data.Envelope;
+import io.mortise.connector.debezium.columns.ColumnModes;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
@@ -14,6 +15,8 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.bson.BsonDocument;
+import org.bson.json.JsonMode;
+import org.bson.json.JsonWriterSettings;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -22,16 +25,30 @@ import java.util.Map;
 
 /** Debezium's records to those of topics, as JSON. */
 public final class RecordMapping {
-    private final JsonConverter keys = new JsonConverter(false);
-    private final JsonConverter values = new JsonConverter(false);
+    private static final JsonWriterSettings CANONICAL =
+            JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
+
+    private final JsonConverter converter = new JsonConverter(false);
     private final boolean unwrap;
+    private final boolean schemas;
+    private final StructJson plain;
+    private final RowTypes types;
 
     public RecordMapping(Settings settings) {
         unwrap = settings.flag(SourceSettings.UNWRAP);
-        var schemas = String.valueOf(settings.flag(SourceSettings.SCHEMAS));
-        Map<String, String> config = Map.of("schemas.enable", schemas, "decimal.format", "numeric");
-        keys.configure(config, true);
-        values.configure(config, false);
+        schemas = settings.flag(SourceSettings.SCHEMAS);
+        converter.configure(
+                Map.of(
+                        "schemas.enable",
+                        schemas,
+                        "decimal.format",
+                        "numeric",
+                        "replace.null.with.default",
+                        false),
+                false);
+        String placeholder = ColumnModes.of(settings.all()).placeholder();
+        plain = new StructJson(placeholder);
+        types = new RowTypes(unwrap, placeholder);
     }
 
     public SourceRecord map(
@@ -40,36 +57,64 @@ public final class RecordMapping {
         String topic = record.topic();
         List<Header> headers = new ArrayList<>();
         for (var header : record.headers()) {
-            byte[] value =
-                    values.fromConnectHeader(topic, header.key(), header.schema(), header.value());
+            byte[] value = json(header.schema(), header.value(), List.of());
             headers.add(new Header(header.key(), value == null ? new byte[0] : value));
         }
+        byte[] value = value(record, headers);
         Integer partition = record.kafkaPartition();
         return new SourceRecord(
                 topic,
                 partition == null ? -1 : partition,
                 record.timestamp() == null ? -1 : record.timestamp(),
-                keys.fromConnectData(topic, record.keySchema(), record.key()),
-                value(record),
+                json(record.keySchema(), record.key(), List.of()),
+                value,
                 headers,
                 position);
     }
 
-    private byte @Nullable [] value(org.apache.kafka.connect.source.SourceRecord record) {
-        Schema schema = record.valueSchema();
-        if (unwrap && record.value() instanceof Struct change && isRowChange(change)) {
-            Object row = change.get(Envelope.FieldName.AFTER);
-            if (row == null) {
-                return null;
+    /** Returns the value as JSON, and adds the header with its types. */
+    private byte @Nullable [] value(
+            org.apache.kafka.connect.source.SourceRecord record, List<Header> headers) {
+        if (record.value() instanceof Struct change && isRowChange(change)) {
+            Object after = change.get(Envelope.FieldName.AFTER);
+            Schema row = change.schema().field(Envelope.FieldName.AFTER).schema();
+            List<String> unchanged =
+                    after instanceof Struct columns ? types.unchanged(columns) : List.of();
+            if (!schemas && row.type() == Schema.Type.STRUCT) {
+                headers.add(types.header(row, unchanged));
             }
-            if (row instanceof String document) {
-                // MongoDB's extended JSON; relaxed, its numbers are numbers.
-                return BsonDocument.parse(document).toJson().getBytes(UTF_8);
+            if (unwrap) {
+                return switch (after) {
+                    case null -> null;
+                    case String text -> document(BsonDocument.parse(text), headers);
+                    default -> json(row, after, unchanged);
+                };
             }
-            return values.fromConnectData(
-                    record.topic(), schema.field(Envelope.FieldName.AFTER).schema(), row);
         }
-        return values.fromConnectData(record.topic(), schema, record.value());
+        fillSnapshotFlag(record.value());
+        return json(record.valueSchema(), record.value(), List.of());
+    }
+
+    /** Writes relaxed extended JSON, in which numbers are plain numbers. */
+    private static byte[] document(BsonDocument document, List<Header> headers) {
+        var declared = new DocumentTypes(document);
+        headers.addAll(declared.headers());
+        return (declared.complete() ? document.toJson() : document.toJson(CANONICAL))
+                .getBytes(UTF_8);
+    }
+
+    private byte @Nullable [] json(
+            @Nullable Schema schema, @Nullable Object value, List<String> omitted) {
+        return schemas || schema == null || value == null
+                ? converter.fromConnectData("", schema, value)
+                : plain.toJson(schema, value, omitted);
+    }
+
+    /** Returns true for the event of a TRUNCATE. */
+    public static boolean isTruncation(org.apache.kafka.connect.source.SourceRecord record) {
+        return record.value() instanceof Struct change
+                && Envelope.isEnvelopeSchema(change.schema())
+                && "t".equals(change.getString(Envelope.FieldName.OPERATION));
     }
 
     /** Neither a truncation nor a message of the log, a heartbeat or a table's definition. */
@@ -79,5 +124,19 @@ public final class RecordMapping {
                     case "c", "r", "u", "d" -> true;
                     default -> false;
                 };
+    }
+
+    /**
+     * Debezium leaves {@code source.snapshot} unset, and relies on a converter that replaces null
+     * with the default.
+     */
+    private static void fillSnapshotFlag(@Nullable Object value) {
+        if (value instanceof Struct change
+                && change.schema().field("source") != null
+                && change.get("source") instanceof Struct source
+                && String.valueOf(source.schema().name()).startsWith("io.debezium.")
+                && source.schema().field("snapshot") != null) {
+            source.put("snapshot", source.get("snapshot"));
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.debezium.connector.mongodb.MongoDbConnectorConfig;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.mortise.connector.debezium.client.Database;
 import io.mortise.connector.debezium.client.JournalSchemaHistory;
+import io.mortise.connector.debezium.columns.ColumnModes;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
@@ -31,6 +32,10 @@ public final class SourceSettings {
     /** A value is the row and not the change. */
     public static final String UNWRAP = "unwrap";
 
+    /** The operations that are left out. If it is not set, a TRUNCATE is reported as rejected. */
+    public static final String SKIPPED = "skipped.operations";
+
+    private static final String UNCONVERTIBLE = "event.converting.failure.handling.mode";
     private static final String PREFIX = "topic.prefix";
     private static final String MYSQL_TLS = "database.ssl.mode";
     private static final String MONGODB_CAPTURE = "capture.mode";
@@ -38,10 +43,20 @@ public final class SourceSettings {
     /** Of Debezium, with defaults that suit records without types and a broker of one process. */
     private static final Map<String, String> OTHER_DEFAULTS =
             Map.of(
-                    "plugin.name", "pgoutput",
-                    "time.precision.mode", "isostring",
-                    "extended.headers.enabled", "false",
-                    "max.queue.size.in.bytes", "67108864");
+                    "plugin.name",
+                    "pgoutput",
+                    "bigint.unsigned.handling.mode",
+                    "precise",
+                    "enable.time.adjuster",
+                    "false",
+                    "interval.handling.mode",
+                    "string",
+                    "time.precision.mode",
+                    "isostring",
+                    "extended.headers.enabled",
+                    "false",
+                    "max.queue.size.in.bytes",
+                    "67108864");
 
     /** Done by the broker, or of no use here. */
     private static final Set<String> LEFT_OUT =
@@ -101,6 +116,14 @@ public final class SourceSettings {
         settings.add(
                 Setting.text("column.truncate.*", "shortens columns: to.N.chars").in("Filters"));
         if (database != Database.MONGODB) {
+            settings.add(
+                    Setting.text(
+                                    UNCONVERTIBLE,
+                                    "at a value that cannot be converted: stop, or write null with"
+                                            + " or without a warning")
+                            .oneOf("fail", "warn", "skip")
+                            .orElse("fail")
+                            .in("Advanced"));
             settings.add(Setting.text("driver.*", "for the database's driver").in("Connection"));
             settings.add(
                     Setting.text("snapshot.select.statement.overrides.*", "query of one table")
@@ -194,6 +217,10 @@ public final class SourceSettings {
         all.put("connector.class", database.connectorClass());
         if (settings.flag(UNWRAP)) {
             all.put("tombstones.on.delete", "false"); // the deletion is one already
+        }
+        if (database != Database.MONGODB) {
+            all.putIfAbsent(SKIPPED, "none");
+            ColumnModes.install(all, database == Database.POSTGRESQL);
         }
         if (database.needsSchemaHistory()) {
             all.put("schema.history.internal", JournalSchemaHistory.class.getName());

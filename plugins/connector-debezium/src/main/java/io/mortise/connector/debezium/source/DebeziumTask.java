@@ -42,6 +42,8 @@ final class DebeziumTask implements SourceTask {
     /** Null for other databases, whose offsets tell all rows apart. */
     private @Nullable PostgresPositions postgres;
 
+    private final List<Skipped> truncations = new ArrayList<>();
+
     private WholeChanges changes = new WholeChanges();
 
     /** Of the schema history, while it is lent. */
@@ -80,6 +82,9 @@ final class DebeziumTask implements SourceTask {
         }
         inside(
                 () -> {
+                    if (database == Database.POSTGRESQL) {
+                        Publications.prepare(settings);
+                    }
                     var made =
                             Drivers.connector(database, loader)
                                     .taskClass()
@@ -108,16 +113,34 @@ final class DebeziumTask implements SourceTask {
                             return polled == null ? List.of() : polled;
                         });
         List<SourceRecord> records = new ArrayList<>();
+        truncations.clear();
         for (var record : postgres == null ? changes.after(found) : found) {
             Map<String, ?> offset =
                     postgres == null ? record.sourceOffset() : postgres.behind(record);
             if (offset != null) {
                 String partition = OffsetText.of(record.sourcePartition());
                 var position = new SourcePosition(partition, OffsetText.of(offset));
-                records.add(mapping.map(record, position));
+                SourceRecord mapped = mapping.map(record, position);
+                if (RecordMapping.isTruncation(record)
+                        && !context.settings().has(SourceSettings.SKIPPED)) {
+                    truncations.add(
+                            new Skipped(
+                                    mapped,
+                                    false,
+                                    "the table was truncated, but its copies keep their rows;"
+                                        + " skipped.operations=none publishes such events, and t"
+                                        + " ignores them"));
+                } else {
+                    records.add(mapped);
+                }
             }
         }
         return records;
+    }
+
+    @Override
+    public List<Skipped> skipped() {
+        return List.copyOf(truncations);
     }
 
     private void keep(String partition, Map<String, Object> position) {

@@ -107,7 +107,7 @@ class AclTest {
     }
 
     @Test
-    void namingADeadLetterTopicNeedsTheRightToWriteToIt() throws Exception {
+    void namingADeadLetterTopicNeedsRightsToItAndToTheCluster() throws Exception {
         broker.user("dora");
         acls.run("--add --allow-principal User:dora --operation All --group letters");
         try (Admin dora = broker.admin("dora")) {
@@ -116,6 +116,9 @@ class AclTest {
             assertThatThrownBy(() -> configs.set("letters", config, "letters"))
                     .hasMessageContaining("no right to write");
             acls.run("--add --allow-principal User:dora --operation Write --topic letters");
+            assertThatThrownBy(() -> configs.set("letters", config, "letters"))
+                    .hasMessageContaining("ALTER_CONFIGS on the cluster");
+            acls.run("--add --allow-principal User:dora --operation AlterConfigs --cluster");
             configs.set("letters", config, "letters");
             assertThat(configs.describe("letters").get(config).value()).isEqualTo("letters");
         }

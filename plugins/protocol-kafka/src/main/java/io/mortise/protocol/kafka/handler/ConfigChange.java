@@ -115,6 +115,13 @@ final class ConfigChange {
             failure.failed(
                     Errors.TOPIC_AUTHORIZATION_FAILED,
                     "no right to write to the dead-letter topic");
+        } else if (edits.edits().stream()
+                        .anyMatch(edit -> DeadLetterTopic.enables(edit.name(), edit.value()))
+                && !Access.cluster(connection.identity(), Operation.ALTER_CONFIGS)) {
+            // Dead letters can reveal the records of any topic that the group reads.
+            failure.failed(
+                    Errors.CLUSTER_AUTHORIZATION_FAILED,
+                    "enabling dead letters needs ALTER_CONFIGS on the cluster");
         } else {
             completions.add(
                     groups.alter(

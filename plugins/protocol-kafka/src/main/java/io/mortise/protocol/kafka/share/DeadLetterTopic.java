@@ -49,6 +49,14 @@ public record DeadLetterTopic(String name, boolean copiesRecords) {
         }
     }
 
+    /** Returns true if setting a config names a dead-letter topic or has records copied to it. */
+    public static boolean enables(String config, @Nullable String value) {
+        String text = value == null ? "" : value.trim();
+        return config.equals(COPY_CONFIG)
+                ? Boolean.parseBoolean(text)
+                : config.equals(NAME_CONFIG) && !text.isEmpty();
+    }
+
     /** Reads a group's configs. Returns null if they name no dead-letter topic. */
     public static @Nullable DeadLetterTopic of(Map<String, String> configs) {
         String name = configs.getOrDefault(NAME_CONFIG, "").trim();

@@ -50,6 +50,7 @@ final class DeadLetters extends MessageSource {
 
     /** A message has died. */
     void add(long offset, DeathReason reason) {
+        dispatcher().died(line, offset, reason);
         reasons.add(level(reason), offset);
         line.add(offset, -1);
         dispatcher().waits(this);
@@ -209,6 +210,7 @@ final class DeadLetters extends MessageSource {
     void comeBack(long offset, ReturnReason how) {
         if (inFlight.remove(offset)) {
             queue().limits().dead(-1);
+            dispatcher().deaths().clear();
             if (how != ReturnReason.UNSEEN) {
                 backlog.active().countReturn(offset);
             }

@@ -6,6 +6,7 @@ package io.mortise.kernel.queue;
 import io.mortise.kernel.delivery.BacklogMerge;
 import io.mortise.kernel.delivery.RecordView;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.queue.DeathReason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class Dispatcher {
     private final ArrayDeque<MessageSource> waiting = new ArrayDeque<>(1);
 
     private final BacklogMerge merge;
+    private final DeathOrder deaths = new DeathOrder();
     private boolean scheduled;
     private boolean pausing;
     private boolean trimming;
@@ -142,7 +144,10 @@ final class Dispatcher {
         int priority = highest();
         boolean more = false;
         if (!searching && (trimming || (consumers.room() && !queue.full()))) {
-            more = merge.run(lines(trimming ? 0 : priority));
+            more =
+                    deaths.first() == null
+                            ? merge.run(lines(trimming ? 0 : priority))
+                            : dispatchDeaths();
         }
         long ready = queue.limits().ready();
         more |= stepEach(false);
@@ -150,6 +155,27 @@ final class Dispatcher {
                 || ready != queue.limits().ready()
                 || (searching && !isSearching())
                 || highest() != priority;
+    }
+
+    private boolean dispatchDeaths() {
+        for (DeathOrder.Death next = deaths.first(); next != null; next = deaths.first()) {
+            if (!next.line().step()) {
+                return !next.equals(deaths.first());
+            }
+        }
+        return true;
+    }
+
+    /** Returns the order of dead letters, which is empty for active messages. */
+    DeathOrder deaths() {
+        return deaths;
+    }
+
+    /** Called before a dead letter is added to its line. */
+    void died(ReadyQueue line, long offset, DeathReason reason) {
+        if (queue.isFifo()) {
+            deaths.add(line, offset, reason, !waiting.isEmpty());
+        }
     }
 
     private List<ReadyQueue> lines(int minPriority) {

@@ -242,6 +242,10 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
 
     @Override
     public long wanted(long from) {
+        DeathOrder.Death death = source.dispatcher().deaths().first();
+        if (death != null) {
+            return equals(death.line()) && death.offset() >= from ? death.offset() : -1;
+        }
         if (stragglers != null) {
             return stragglers.next(from);
         }
@@ -251,10 +255,14 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
     @Override
     public boolean take(RecordView record) {
         source.queue().lane().delivery().touched(source.queue());
+        Dispatcher dispatcher = source.dispatcher();
+        if (dispatcher.deaths().first() != null) {
+            return source.take(this, record, true);
+        }
         if (stragglers != null && stragglers.sort(record)) {
             return true;
         }
-        Dispatcher dispatcher = source.dispatcher();
+
         if (source.queue().isFifo() && record.offset() != first()) {
             goOn(); // An earlier message came back during the read.
             return false;

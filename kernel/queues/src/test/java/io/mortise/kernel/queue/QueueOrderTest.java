@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -154,5 +155,19 @@ class QueueOrderTest {
         var consumer = new TestConsumer(world, queue, 100);
         world.run(3_000);
         assertThat(consumer.payloads()).isEqualTo(numbers(0, 50));
+    }
+
+    @Test
+    void rejectedMessagesLeaveInTheOrderOfTheirRejection() {
+        Queue queue = declare(KEEPS_DEAD);
+        var consumer = new TestConsumer(world, queue, 100);
+        publish(0, 50);
+        evict();
+        List<String> rejected = new ArrayList<>(numbers(0, 50));
+        Collections.shuffle(rejected, random);
+        rejected.forEach(it -> consumer.consumer.reject(consumer.tag(it)));
+        TestConsumer dead = TestConsumer.ofDead(world, queue);
+        world.run(1_000);
+        assertThat(dead.payloads()).isEqualTo(rejected);
     }
 }

@@ -4,7 +4,8 @@
 #
 # Apache Kafka from its jars as a peer: one KRaft node.
 #   kafka.sh fetch LIBS | start LIBS DIR PORT [CPU] | restart LIBS DIR PORT [CPU] | stop DIR | tool LIBS CLASS ARGS...
-# Environment: JAVA (java of JDK 17 or later), KAFKA_VERSION (4.3.1), KAFKA_HEAP (1g), KAFKA_CONTROLLER_PORT (PORT + 1)
+# Environment: JAVA (java of JDK 17 or later), KAFKA_VERSION (4.3.1), KAFKA_HEAP (1g), KAFKA_CONTROLLER_PORT (PORT + 1),
+#   KAFKA_EXTRA_CONFIG (lines that override server.properties)
 set -euo pipefail
 java=${JAVA:-java}
 version=${KAFKA_VERSION:-4.3.1}
@@ -70,6 +71,7 @@ transaction.state.log.min.isr=1
 share.coordinator.state.topic.replication.factor=1
 share.coordinator.state.topic.min.isr=1
 group.initial.rebalance.delay.ms=0
+${KAFKA_EXTRA_CONFIG:-}
 CONF
     run_java "$libs" 256m kafka.tools.StorageTool format --cluster-id MkU3OEVBNTcwNTJENDM2Qg -c "$dir/server.properties" > "$dir/format.log" 2>&1
 }

@@ -18,6 +18,7 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Placement;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask.RejectedRecord;
@@ -184,7 +185,7 @@ final class DeadLetters {
         ByteBuf headers = Unpooled.buffer();
         int count = 0;
         for (Header header : headers(stage, rejected)) {
-            HeaderEncoder.write(headers, header.name(), header.value());
+            HeaderEncoder.write(headers, header.name(), NullHeaders.valueOf(header));
             count++;
         }
         ByteBuf batch = Unpooled.directBuffer();

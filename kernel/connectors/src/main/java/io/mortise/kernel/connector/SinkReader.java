@@ -10,6 +10,7 @@ import io.mortise.kernel.record.HeaderCursor;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkConnector.RetainedClear;
 import io.mortise.spi.connector.SinkRecord;
@@ -207,6 +208,11 @@ final class SinkReader {
         }
     }
 
+    /** Returns true if the position has passed a record that was handed over. */
+    boolean isSafe(long offset) {
+        return settled() || before(offset).compareTo(safe) < 0;
+    }
+
     private void safeBefore(LogPosition position) {
         safe = position;
         Iterator<Long> offsets = markers.keySet().iterator();
@@ -330,11 +336,12 @@ final class SinkReader {
                     buffer.toString(
                             headers.nameIndex(), headers.nameLength(), StandardCharsets.UTF_8);
             if (!brokerBuilt || !name.startsWith(HeaderNames.RESERVED_PREFIX)) {
-                int length = Math.max(0, headers.valueLength());
-                found.add(
-                        new Header(
-                                name,
-                                ByteBufUtil.getBytes(buffer, headers.valueIndex(), length, true)));
+                int length = headers.valueLength();
+                byte[] value =
+                        length < 0
+                                ? null
+                                : ByteBufUtil.getBytes(buffer, headers.valueIndex(), length, true);
+                found.add(NullHeaders.of(name, value));
             }
         }
         return found;

@@ -176,6 +176,11 @@ final class SinkReaders implements AutoCloseable {
         return CompletableFuture.completedFuture(null);
     }
 
+    /** Selects the partition that is read first; any number is valid. */
+    void startAt(int turn) {
+        next = Math.floorMod(turn, turns.size());
+    }
+
     /** All, in the order in which they were added. */
     List<SinkReader> all() {
         return readers;

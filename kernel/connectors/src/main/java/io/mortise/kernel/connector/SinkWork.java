@@ -10,6 +10,7 @@ import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
@@ -41,6 +42,7 @@ final class SinkWork implements TaskThread.Work {
     private final TaskThread thread;
     private final @Nullable DeadLetters letters;
     private final SinkProgress progress;
+    private final SinkAccounting accounting;
     private final SinkTask task;
     private final SinkConversion conversion;
     private final SinkShare share;
@@ -60,6 +62,9 @@ final class SinkWork implements TaskThread.Work {
 
     private long lookedNanos;
 
+    /** Rotates the first partition, so that a rate limit does not starve the others. */
+    private int partialWrites;
+
     SinkWork(
             TaskGroup group,
             SinkConnector connector,
@@ -73,6 +78,7 @@ final class SinkWork implements TaskThread.Work {
         this.thread = thread;
         this.letters = letters;
         this.progress = progress;
+        this.accounting = new SinkAccounting(progress);
         this.share =
                 new SinkShare(
                         group.sinkTopics(),
@@ -149,6 +155,8 @@ final class SinkWork implements TaskThread.Work {
                             ? List.of()
                             : opened.add(replay.partitions(), positions, letters);
             opened.add(partitions, positions, null);
+            opened.startAt(partialWrites);
+            accounting.discardBuffered();
             progress.reads(opened.all());
             context.reads(opened.all());
             thread.running();
@@ -222,15 +230,20 @@ final class SinkWork implements TaskThread.Work {
     private boolean step(boolean replaying) throws Exception {
         List<SinkRecord> records = readers.gather().records();
         if (!records.isEmpty()) {
-            long before = progress.counts().rejected();
+
             inDoubt = replaying ? withoutSuperseded(records) : records;
             if (!inDoubt.isEmpty()) {
                 put(inDoubt);
             }
-            inDoubt = List.of();
-            progress.counts().carried(records.size() - (progress.counts().rejected() - before));
         }
-        boolean moved = settle(thread.call(task::flush));
+        Map<SinkPartition, Long> safe = thread.call(task::flush);
+        if (safe == null) {
+            accounting.stored(inDoubt);
+        } else {
+            accounting.buffered(inDoubt);
+        }
+        inDoubt = List.of();
+        boolean moved = settle(safe);
         if (moved || readers.settled()) {
             thread.succeeded();
         }
@@ -241,14 +254,18 @@ final class SinkWork implements TaskThread.Work {
         try {
             thread.call(
                     () -> {
-                        conversion.put(task, records, progress.rejected());
+                        conversion.put(task, records, accounting);
                         return true;
                     });
+        } catch (PartialWriteException e) {
+            partialWrites++;
+            if (settleBefore(e.firstUnwritten(), records)) {
+                thread.succeeded();
+            }
+            throw e;
         } catch (RejectedRecordException e) {
             SinkRecord stopped = e.rejected().source();
-            Map<SinkPartition, Long> safe = before(stopped, records);
-            settle(safe);
-            count(safe);
+            settleBefore(stopped, records);
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
                     "record "
@@ -264,16 +281,19 @@ final class SinkWork implements TaskThread.Work {
         }
     }
 
-    /** Positions behind the records that lie before one; none if it is not among them. */
-    private static Map<SinkPartition, Long> before(SinkRecord record, List<SinkRecord> records) {
+    /** Settles the records of a batch that precede one record. Returns true if a position moved. */
+    private boolean settleBefore(SinkRecord record, List<SinkRecord> records) throws Exception {
+        inDoubt = List.of();
         Map<SinkPartition, Long> positions = new HashMap<>();
-        for (SinkRecord each : records) {
+        for (int i = 0; i < records.size(); i++) {
+            SinkRecord each = records.get(i);
             if (each.offset() == record.offset() && partition(each).equals(partition(record))) {
-                return positions;
+                accounting.stored(records.subList(0, i));
+                return settle(positions);
             }
             positions.put(partition(each), each.offset() + 1);
         }
-        return Map.of();
+        return false;
     }
 
     private static SinkPartition partition(SinkRecord record) {
@@ -288,6 +308,7 @@ final class SinkWork implements TaskThread.Work {
      */
     private boolean settle(@Nullable Map<SinkPartition, Long> safe) throws Exception {
         Map<SinkPartition, Position> moved = readers.settle(safe);
+        accounting.settle(readers.all());
         if (keeper != null) {
             moved.forEach(keeper::moved);
             keeper.write();
@@ -297,13 +318,10 @@ final class SinkWork implements TaskThread.Work {
 
     /** Counts what a call that failed had written all the same. */
     private void count(Map<SinkPartition, Long> positions) {
-        long there = 0;
-        for (SinkRecord record : inDoubt) {
-            if (record.offset() < positions.getOrDefault(partition(record), 0L)) {
-                there++;
-            }
-        }
-        progress.counts().carried(there);
+        accounting.stored(
+                inDoubt.stream()
+                        .filter(it -> it.offset() < positions.getOrDefault(partition(it), 0L))
+                        .toList());
         inDoubt = List.of();
     }
 

@@ -12,6 +12,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.Remedy;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.record.Header;
 import io.netty.buffer.ByteBuf;
@@ -57,7 +58,7 @@ final class SourceAppends implements AutoCloseable {
     void add(Partition to, SourceRecord record) throws InterruptedException {
         headers.clear();
         for (Header header : record.headers()) {
-            HeaderEncoder.write(headers, header.name(), header.value());
+            HeaderEncoder.write(headers, header.name(), NullHeaders.valueOf(header));
         }
         byte[] key = record.key();
         byte[] value = record.value();

@@ -13,20 +13,29 @@ import java.util.List;
 /** A real Apache Kafka of one node, which {@code bench/peers/kafka.sh} fetches and starts. */
 public final class ApacheKafka implements AutoCloseable {
     private final Path folder = Files.createTempDirectory("mortise-kafka");
-    private final int port = FreePorts.next();
+    private final int port;
 
     public ApacheKafka() throws IOException, InterruptedException {
-        script("start", libraries().toString(), folder.toString(), Integer.toString(port));
+        this(FreePorts.next(), "");
+    }
+
+    /** Starts it on a port, with lines that override its configuration. */
+    public ApacheKafka(int port, String configuration) throws IOException, InterruptedException {
+        this.port = port;
+        ProcessBuilder start =
+                script("start", libraries().toString(), folder.toString(), Integer.toString(port));
+        start.environment().put("KAFKA_EXTRA_CONFIG", configuration);
+        run(start);
     }
 
     /** The folder with the jars of Kafka's broker and tools, which are fetched if need be. */
     public static Path libraries() throws IOException, InterruptedException {
         Path libraries = TestTools.servers().resolve("kafka");
-        script("fetch", libraries.toString());
+        run(script("fetch", libraries.toString()));
         return libraries;
     }
 
-    private static void script(String... arguments) throws IOException, InterruptedException {
+    private static ProcessBuilder script(String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add("bash");
         command.add(Path.of(System.getProperty("mortise.root"), "bench/peers/kafka.sh").toString());
@@ -36,7 +45,7 @@ public final class ApacheKafka implements AutoCloseable {
                 .put("JAVA", Path.of(System.getProperty("java.home"), "bin/java").toString());
         builder.environment().put("KAFKA_HEAP", "400m");
         builder.environment().put("KAFKA_CONTROLLER_PORT", Integer.toString(FreePorts.next()));
-        run(builder);
+        return builder;
     }
 
     private static void run(ProcessBuilder builder) throws IOException, InterruptedException {
@@ -66,7 +75,7 @@ public final class ApacheKafka implements AutoCloseable {
 
     @Override
     public void close() throws IOException, InterruptedException {
-        script("stop", folder.toString());
+        run(script("stop", folder.toString()));
         ServerProcess.delete(folder);
     }
 }

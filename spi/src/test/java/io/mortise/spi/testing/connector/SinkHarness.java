@@ -59,6 +59,11 @@ public final class SinkHarness extends TaskHarness {
                                 List.of()));
     }
 
+    /** Adds a record with its own timestamp, binary key or headers. */
+    public void append(SinkRecord record) {
+        records(new SinkPartition(record.topic(), record.partition())).add(record);
+    }
+
     /** Makes a task, which is to be started. */
     public SinkRun task() throws Exception {
         return new SinkRun(this, call("task", () -> connector.task(context())));

@@ -4,6 +4,7 @@ package io.mortise.kernel.connector.convert;
 
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
@@ -87,6 +88,9 @@ public final class SinkConversion {
                                     rejected.stream().map(it -> original(it, originals)).toList()));
         } catch (RejectedRecordException e) {
             throw new RejectedRecordException(original(e.rejected(), originals));
+        } catch (PartialWriteException e) {
+            throw new PartialWriteException(
+                    originals.getOrDefault(e.firstUnwritten(), e.firstUnwritten()), e);
         }
     }
 

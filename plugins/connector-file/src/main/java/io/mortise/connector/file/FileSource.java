@@ -49,6 +49,20 @@ final class FileSource implements SourceConnector {
                         .need());
         settings.addAll(LineFormat.settings());
         settings.add(
+                Setting.integer(
+                                "csv.skip.rows",
+                                "title rows to skip at the start of a file, not counting blank"
+                                        + " lines")
+                        .between(0, 10_000)
+                        .onlyIf("format=csv")
+                        .orElse("0"));
+        settings.add(
+                Setting.flag(
+                                "csv.allow.short.rows",
+                                "whether a row may have fewer fields than the header")
+                        .onlyIf("format=csv")
+                        .orElse("false"));
+        settings.add(
                 Setting.flag(
                                 "complete",
                                 "files are whole when they appear: a last line needs no line break")

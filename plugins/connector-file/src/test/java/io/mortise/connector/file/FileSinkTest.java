@@ -162,4 +162,13 @@ final class FileSinkTest extends SinkConnectorTck {
             assertThatThrownBy(run::start).hasMessageContaining("another broker");
         }
     }
+
+    @Test
+    void anUnpairedSurrogateIsRejected() throws Exception {
+        try (var harness = new SinkHarness(connector(), "half", settings(), "half");
+                var run = harness.task()) {
+            harness.append(0, 0, null, "\"\\ud83d\"".getBytes(UTF_8));
+            assertThatThrownBy(run::finish).hasMessageContaining("surrogate");
+        }
+    }
 }

@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.SourceConnector;
+import io.mortise.spi.connector.SourcePosition;
+import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.connector.SourceConnectorTck;
 import io.mortise.spi.testing.connector.SourceHarness;
 import io.mortise.spi.testing.connector.SourceRun;
@@ -16,15 +19,22 @@ import io.mortise.spi.testing.connector.SourceRun;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The kit, and what only files have. */
 final class FileSourceTest extends SourceConnectorTck {
@@ -91,10 +101,18 @@ final class FileSourceTest extends SourceConnectorTck {
     void csvAsSpreadsheetsWriteIt() throws Exception {
         add("b c.log", "\ufeffname;note\r\nAnn;\"a \"\"b\"\"\r\nc\"\r\nBob\r\nlast;1", UTF_8);
         try (SourceHarness harness =
-                harness("format", "csv", "csv.separator", ";", "complete", "true")) {
+                harness(
+                        "format",
+                        "csv",
+                        "csv.separator",
+                        ";",
+                        "complete",
+                        "true",
+                        "csv.allow.short.rows",
+                        "true")) {
             assertThat(brought(harness, 3))
                     .containsExactly(
-                            "of-b_c {\"name\":\"Ann\",\"note\":\"a \\\"b\\\"\\nc\"}",
+                            "of-b_c {\"name\":\"Ann\",\"note\":\"a \\\"b\\\"\\r\\nc\"}",
                             "of-b_c {\"name\":\"Bob\"}",
                             "of-b_c {\"name\":\"last\",\"note\":\"1\"}");
             add("b c.log", "\r\nnew;2\r\n", UTF_8);
@@ -204,6 +222,149 @@ final class FileSourceTest extends SourceConnectorTck {
             assertThat(harness.records())
                     .extracting(it -> new String(it.value(), UTF_8))
                     .containsExactly("1", "2", "3", "4", "5", "6");
+        }
+    }
+
+    /** Reads a file in Windows-1252, and returns its values with single quotes. */
+    private List<String> read(String content, String... settings) throws Exception {
+        Files.write(data.resolve("in/a.log"), content.getBytes(Charset.forName("windows-1252")));
+        try (SourceHarness harness = harness(settings)) {
+            return values(harness, 1);
+        }
+    }
+
+    private static List<String> values(SourceHarness harness, int count) throws Exception {
+        return brought(harness, count).stream()
+                .map(it -> it.substring("of-a ".length()).replace('"', '\''))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void allLineEndsAndBlankLinesAreRead(String end) throws Exception {
+        assertThat(read("\na,b\n\n 1 ,\na,b\n#3,4\n\n".replace("\n", end), "format", "csv"))
+                .containsExactly("{'a':' 1 ','b':''}", "{'a':'#3','b':'4'}");
+        assertThat(read("1\n\n2\n \n".replace("\n", end))).containsExactly("1", "2");
+        assertThat(read("a\n\nb\n".replace("\n", end), "format", "text"))
+                .containsExactly("'a'", "''", "'b'");
+    }
+
+    @Test
+    void aCarriageReturnInsideALogLineIsKept() throws Exception {
+        assertThat(read("a\rb\n", "format", "text")).containsExactly("'a\\rb'");
+    }
+
+    @Test
+    void repeatedAndMultilineHeadingsKeepTheirColumns() throws Exception {
+        assertThat(read("p,p,p_2,\"x\ny\"\n1,2,3,4\n", "format", "csv"))
+                .containsExactly("{'p':'1','p_3':'2','p_2':'3','x\\ny':'4'}");
+    }
+
+    static Stream<List<String>> misreadFiles() {
+        return Stream.of(
+                List.of(
+                        "a\nM\u00fcller \u20ac\n",
+                        "charset",
+                        "windows-1252",
+                        "{'a':'M\u00fcller \u20ac'}"),
+                List.of("a\0\n\0b\0\n\0", "charset", "UTF-16LE", "{'a':'b'}"),
+                List.of("a;b\n1,5;2\n", "csv.separator", ";", "{'a':'1,5','b':'2'}"),
+                List.of("\"a\";\"b\"\n1;2\n", "csv.separator", ";", "{'a':'1','b':'2'}"),
+                List.of("a\tb\n\t2\n", "csv.separator", "tab", "{'a':'','b':'2'}"),
+                List.of("Sales\n\na,b\n1,2\n", "csv.skip.rows", "1", "{'a':'1','b':'2'}"),
+                List.of("Sales,\na,b\n1,2\n", "csv.skip.rows", "1", "{'a':'1','b':'2'}"),
+                List.of("sep=,\na,b\n1,2\n", "csv.skip.rows", "1", "{'a':'1','b':'2'}"),
+                List.of("a,b\n1\n", "csv.allow.short.rows", "true", "{'a':'1'}"));
+    }
+
+    /** Each case has the content, a setting, its value and the expected record. */
+    @ParameterizedTest
+    @MethodSource("misreadFiles")
+    void theErrorNamesTheSettingThatReadsTheFile(List<String> each) throws Exception {
+        assertThatThrownBy(() -> read(each.get(0), "format", "csv"))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining(each.get(1));
+        assertThat(read(each.get(0), "format", "csv", each.get(1), each.get(2)))
+                .containsExactly(each.get(3));
+    }
+
+    @Test
+    void invalidBytesRejectTheWholeRow() throws Exception {
+        assertThat(read("a\n\"x\n\u00fc\ny\"\nz\n", "format", "csv", "errors.tolerance", "all"))
+                .containsExactly("{'a':'z'}");
+        assertThatThrownBy(() -> read("\"\u00fc\"\n")).hasMessageContaining("charset");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a.log.%d", "a-2026-%d.log"})
+    void severalRotationsWhileStoppedLoseNothing(String names) throws Exception {
+        try (SourceHarness harness = harness("path", "in/a.log")) {
+            for (int i = 0; i < 4; i++) {
+                add("a.log", i + (i == 2 ? "" : "\n"), UTF_8);
+                if (i == 1) {
+                    brought(harness, 1);
+                }
+                Path rotated =
+                        Files.move(
+                                data.resolve("in/a.log"),
+                                data.resolve("in/" + names.formatted(4 - i)));
+                Files.setLastModifiedTime(rotated, FileTime.from(i, TimeUnit.DAYS));
+            }
+            add("a.log", "4\n", UTF_8);
+            assertThat(values(harness, 4)).containsExactly("1", "2", "3", "4");
+        }
+    }
+
+    @Test
+    void theRestOfATruncatedFileIsReadFromItsCopy() throws Exception {
+        add("a.log", "1\n", UTF_8);
+        try (SourceHarness harness = harness()) {
+            brought(harness, 1);
+            add("a.log.1", "1\n2\n", UTF_8);
+            Files.writeString(data.resolve("in/a.log"), "3\n");
+            assertThat(values(harness, 3)).containsExactly("1", "2", "3");
+        }
+    }
+
+    private void replace(String content) throws IOException {
+        Files.move(
+                Files.writeString(data.resolve("copy"), content),
+                data.resolve("in/a.log"),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Test
+    void aReplacedFileContinuesOnlyIfAllThatWasReadIsUnchanged() throws Exception {
+        String padding = "\n".repeat(2_000);
+        replace(padding + "1\n");
+        try (SourceHarness harness = harness()) {
+            brought(harness, 1);
+            replace(padding + "1\n2\n");
+            try (SourceRun run = harness.task()) {
+                run.bring(records -> records.size() >= 2);
+                replace(padding + "1\n2\n3\n");
+                run.bring(records -> records.size() >= 3);
+            }
+            replace(padding + "9\n2\n3\n");
+            assertThat(values(harness, 6)).containsExactly("1", "2", "3", "9", "2", "3");
+        }
+    }
+
+    @Test
+    void aPositionWithoutAHashIsResumed() throws Exception {
+        add("a.log", "1\n", UTF_8);
+        try (SourceHarness harness = harness();
+                SourceRun run = harness.task()) {
+            run.start();
+            SourceRecord first = run.poll().getFirst();
+            var old =
+                    new SourcePosition(
+                            "a.log",
+                            first.position().offset().replaceFirst("(crc32=\\w+) .*", "$1"));
+            run.commit(
+                    List.of(new SourceRecord("of-a", -1, -1, null, first.value(), List.of(), old)));
+            add("a.log", "2\n", UTF_8);
+            assertThat(values(harness, 2)).containsExactly("1", "2");
         }
     }
 }

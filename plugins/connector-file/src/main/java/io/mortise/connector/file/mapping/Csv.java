@@ -2,15 +2,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.file.mapping;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvParser;
+import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Lines of fields, as RFC 4180 has them. */
 public final class Csv {
+    private static final CsvFactory FACTORY = new CsvFactory();
+
     private final char separator;
+    private final CsvSchema schema;
 
     public Csv(char separator) {
         this.separator = separator;
+        this.schema = CsvSchema.emptySchema().withColumnSeparator(separator);
     }
 
     /** A text as a field: with quotes if it needs them, or is empty and not absent. */
@@ -47,49 +59,25 @@ public final class Csv {
     }
 
     /**
-     * The fields of a line.
+     * Returns the fields of one row.
      *
-     * @throws IllegalArgumentException there is something behind a closing quote
+     * @throws IllegalArgumentException if the row is malformed
      */
-    public List<String> parse(String line) {
+    public List<String> parse(String row) {
         List<String> fields = new ArrayList<>();
-        int at = 0;
-        while (true) {
-            StringBuilder field = new StringBuilder();
-            if (at < line.length() && line.charAt(at) == '"') {
-                at = quoted(line, at + 1, field);
-            } else {
-                int end = line.indexOf(separator, at);
-                end = end < 0 ? line.length() : end;
-                field.append(line, at, end);
-                at = end;
+        try (CsvParser parser = FACTORY.createParser(row)) {
+            parser.setSchema(schema);
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (token.isScalarValue()) {
+                    fields.add(parser.getText());
+                }
             }
-            fields.add(field.toString());
-            if (at == line.length()) {
-                return fields;
-            }
-            if (line.charAt(at) != separator) {
-                throw new IllegalArgumentException(
-                        "field " + fields.size() + " goes on behind its closing quote");
-            }
-            at++;
+            return fields;
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(
+                    "it is not valid CSV (check csv.separator): " + e.getOriginalMessage(), e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-    }
-
-    /** Returns where the field ends, behind its closing quote. */
-    private static int quoted(String line, int from, StringBuilder field) {
-        int at = from;
-        while (at < line.length()) {
-            char c = line.charAt(at++);
-            if (c != '"') {
-                field.append(c);
-            } else if (at < line.length() && line.charAt(at) == '"') {
-                field.append(c);
-                at++;
-            } else {
-                return at;
-            }
-        }
-        throw new IllegalArgumentException("a quote is not closed");
     }
 }

@@ -9,19 +9,34 @@ import com.fasterxml.jackson.databind.node.TextNode;
 
 import io.mortise.spi.connector.Settings;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** Makes JSON of the lines of one file. */
 public final class LineValues {
+    private static final String TITLE_HINT = "set csv.skip.rows if the file starts with a title";
+
     private final String format;
     private final Csv csv;
     private final boolean header;
+    private final char separator;
+    private final boolean shortRows;
+    private List<String> headings = List.of();
+
+    /** The headings, with a number added to repeated ones. */
     private List<String> columns = List.of();
 
     public LineValues(Settings settings) {
         format = settings.text("format");
-        csv = new Csv(LineFormat.separator(settings));
+        separator = LineFormat.separator(settings);
+        csv = new Csv(separator);
+        shortRows = settings.flag("csv.allow.short.rows");
         header = format.equals("csv") && settings.flag("csv.header");
     }
 
@@ -30,9 +45,47 @@ public final class LineValues {
         return header;
     }
 
-    /** Takes the first line. */
+    /** Returns true if the line is blank and the format has no value for such lines. */
+    public boolean isBlank(String line) {
+        return !format.equals("text") && line.isBlank() && line.indexOf(separator) < 0;
+    }
+
+    /**
+     * Reads the names of the columns.
+     *
+     * @throws IllegalArgumentException if the header contradicts the settings
+     */
     public void header(String line) {
-        columns = csv.parse(line);
+        if (line.indexOf('\0') >= 0) {
+            throw new IllegalArgumentException(
+                    "it has zero bytes: set charset to UTF-16LE or UTF-16BE");
+        }
+        if (line.matches("sep=.")) {
+            throw new IllegalArgumentException(
+                    "it only names the separator: set csv.separator, and csv.skip.rows to 1");
+        }
+        headings = csv.parse(line);
+        if (headings.size() == 1 && !line.startsWith("\"")) {
+            for (String other : List.of("\t", ";", ",", "|")) {
+                if (line.contains(other)) {
+                    throw new IllegalArgumentException(
+                            "it has only one column: set csv.separator to '%s', or csv.skip.rows if it is a title"
+                                    .formatted(other.replace("\t", "tab")));
+                }
+            }
+        }
+        Set<String> taken = new HashSet<>(headings);
+        Map<String, Integer> counts = new HashMap<>();
+        columns = new ArrayList<>();
+        for (String heading : headings) {
+            String name = heading;
+            if (!heading.isEmpty() && counts.putIfAbsent(heading, 1) != null) {
+                do {
+                    name = heading + "_" + counts.merge(heading, 1, Integer::sum);
+                } while (!taken.add(name));
+            }
+            columns.add(name);
+        }
     }
 
     /**
@@ -45,14 +98,19 @@ public final class LineValues {
     }
 
     /**
-     * The value that a line holds.
+     * Returns the value of a line, or null if the line repeats the header.
      *
      * @throws IllegalArgumentException it holds none; says why
      */
-    public byte[] value(String line) {
+    public byte @Nullable [] value(String line) {
         return switch (format) {
             case "text" -> new TextNode(line).toString().getBytes(UTF_8);
-            case "csv" -> row(csv.parse(line)).toString().getBytes(UTF_8);
+            case "csv" -> {
+                List<String> fields = csv.parse(line);
+                yield fields.size() > 1 && fields.equals(headings)
+                        ? null
+                        : row(fields).toString().getBytes(UTF_8);
+            }
             default -> {
                 byte[] value = line.getBytes(UTF_8);
                 Json.read(value); // nothing else is to come into a topic
@@ -63,17 +121,25 @@ public final class LineValues {
 
     /** Texts, for a file does not say what is a number. Without a header, columns are numbered. */
     private ObjectNode row(List<String> fields) {
-        if (header && fields.size() > columns.size()) {
+        boolean tooLong = header && fields.size() > columns.size();
+        if (tooLong || (fields.size() < columns.size() && !shortRows)) {
             throw new IllegalArgumentException(
-                    "it has " + fields.size() + " fields, and the header " + columns.size());
-        }
-        List<String> names = new ArrayList<>(columns);
-        for (int i = names.size(); i < fields.size(); i++) {
-            names.add("column" + (i + 1));
+                    "it has %d fields, and the header %d; %s"
+                            .formatted(
+                                    fields.size(),
+                                    columns.size(),
+                                    tooLong ? TITLE_HINT : "csv.allow.short.rows accepts it"));
         }
         ObjectNode row = Json.NODES.objectNode();
         for (int i = 0; i < fields.size(); i++) {
-            row.put(names.get(i), fields.get(i));
+            String name = header ? columns.get(i) : "column" + (i + 1);
+            // Data frames are exported with an unnamed first column.
+            if (i == 0 || !name.isEmpty()) {
+                row.put(name, fields.get(i));
+            } else if (!fields.get(i).isEmpty()) {
+                throw new IllegalArgumentException(
+                        "field " + (i + 1) + " has no heading; " + TITLE_HINT);
+            }
         }
         return row;
     }

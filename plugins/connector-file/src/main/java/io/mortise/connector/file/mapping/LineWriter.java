@@ -60,7 +60,21 @@ public final class LineWriter {
             return text(value);
         }
         JsonNode json = value == null ? Json.NODES.nullNode() : Json.read(value);
-        return bytes(format.equals("csv") ? row(json) : json.toString());
+        String line = format.equals("csv") ? row(json) : json.toString();
+        if (hasSurrogate(line) && !UTF_8.newEncoder().canEncode(line)) {
+            throw new IllegalArgumentException(
+                    "it has an unpaired surrogate, which UTF-8 cannot encode");
+        }
+        return bytes(line);
+    }
+
+    private static boolean hasSurrogate(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static byte[] text(byte @Nullable [] value) {

@@ -18,19 +18,34 @@ import java.nio.file.attribute.BasicFileAttributes;
  *     renamed
  * @param checksum of the first bytes that were read, which tells it from a later file with the same
  *     inode; empty: not known
+ * @param hash of all content that was read, which identifies a copy; null if unknown
+ * @param modifiedMillis when the file was last modified; {@link Long#MAX_VALUE} if unknown
  */
-record FilePosition(long bytes, String file, String checksum) {
+record FilePosition(
+        long bytes, String file, String checksum, @Nullable Long hash, long modifiedMillis) {
     private static final String CHECKSUM = " crc32=";
 
     static FilePosition of(String offset) {
         String[] parts = offset.split(" ", 2);
         String[] file = parts[1].split(CHECKSUM, 2);
-        return new FilePosition(Long.parseLong(parts[0]), file[0], file.length > 1 ? file[1] : "");
+        String[] content = (file.length > 1 ? file[1] : "").split(" ", -1);
+        boolean hashed = content.length == 3;
+        return new FilePosition(
+                Long.parseLong(parts[0]),
+                file[0],
+                content[0],
+                hashed ? Long.parseUnsignedLong(content[1], 16) : null,
+                hashed ? Long.parseLong(content[2]) : Long.MAX_VALUE);
     }
 
     /** As the broker keeps it. */
     String offset() {
-        return bytes + " " + file + CHECKSUM + checksum;
+        return bytes
+                + " "
+                + file
+                + CHECKSUM
+                + checksum
+                + (hash == null ? "" : " " + Long.toHexString(hash) + " " + modifiedMillis);
     }
 
     boolean isAt(Path path) throws IOException {

@@ -19,7 +19,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,6 +36,7 @@ public final class FileSourceTask implements SourceTask {
 
     private final TaskContext context;
     private final WatchedFiles watched;
+    private final Rotation rotation;
     private final boolean tolerant;
 
     /** How far the file is read that has or had a name. */
@@ -58,6 +58,7 @@ public final class FileSourceTask implements SourceTask {
     public FileSourceTask(TaskContext context, WatchedFiles watched) {
         this.context = context;
         this.watched = watched;
+        this.rotation = new Rotation(watched, context.settings());
         this.tolerant = context.settings().text("errors.tolerance").equals("all");
     }
 
@@ -111,10 +112,18 @@ public final class FileSourceTask implements SourceTask {
         for (Path path : paths) {
             TailedFile file = open.get(path);
             if (file != null && file.isRewritten()) {
-                forget(path, file);
+                release(path, file);
             }
             while (failure == null && records.size() < MOST_RECORDS && bytes < MOST_BYTES) {
-                byte[] value = next(path);
+                byte[] value;
+                try {
+                    value = next(path);
+                } catch (UnfitFileException e) {
+                    failure =
+                            new RefusedException(
+                                    Reason.INVALID_CONFIG, String.valueOf(e.getMessage()));
+                    break;
+                }
                 if (value == null) {
                     break;
                 }
@@ -133,7 +142,8 @@ public final class FileSourceTask implements SourceTask {
         while (skipped.size() < MOST_RECORDS && skippedBytes < MOST_BYTES) {
             TailedFile file = open.get(path);
             if (file == null) {
-                file = open(path);
+                file = rotation.resume(path, places.get(nameOf(path)));
+                follow(path, file);
                 if (file == null) {
                     return null;
                 }
@@ -159,7 +169,7 @@ public final class FileSourceTask implements SourceTask {
             if (file.isAt(path) && !file.isCut()) {
                 return null;
             }
-            forget(path, file);
+            advance(path, file);
         }
         return null;
     }
@@ -173,46 +183,36 @@ public final class FileSourceTask implements SourceTask {
         skipped.add(new Skipped(record(path, line), false, String.valueOf(unfit.getMessage())));
     }
 
-    /** Another file takes its name, and is read from the beginning. */
-    private void forget(Path path, TailedFile file) throws IOException {
+    /** Handles the end of a file that was renamed, replaced, deleted or truncated. */
+    private void advance(Path path, TailedFile file) throws IOException {
+        Path renamed = file.isCut() ? null : file.place().find(path.getParent());
+        if (renamed != null && !file.isRenamed()) {
+            file.markRenamed();
+            return;
+        }
+        release(path, file);
+        if (renamed != null) {
+            follow(path, rotation.after(path, renamed));
+        }
+    }
+
+    private void release(Path path, TailedFile file) throws IOException {
         file.close();
         open.remove(path);
-        places.remove(nameOf(path));
+    }
+
+    /** Sets the file that is read for a path; null if there is none. */
+    private void follow(Path path, @Nullable TailedFile file) throws IOException {
+        if (file == null) {
+            places.remove(nameOf(path));
+        } else {
+            open.put(path, file);
+            places.put(nameOf(path), file.place());
+        }
     }
 
     private static String nameOf(Path path) {
         return path.getFileName().toString();
-    }
-
-    /** Null if there is none. */
-    private @Nullable TailedFile open(Path path) throws IOException {
-        Path found = path;
-        FilePosition place = places.get(nameOf(path));
-        if (place != null && !place.isAt(path)) {
-            found = place.find(path.getParent());
-            if (found == null) { // it is gone with what nobody has read
-                places.remove(nameOf(path));
-                place = null;
-                found = path;
-            }
-        }
-        if (!Files.exists(found)) {
-            return null;
-        }
-        try {
-            var file = new TailedFile(found, context.settings(), place == null ? 0 : place.bytes());
-            open.put(path, file);
-            if (place != null
-                    && !place.checksum().isEmpty()
-                    && !place.checksum().equals(file.place().checksum())) {
-                forget(path, file);
-                return open(path);
-            }
-            return file;
-        } catch (UnfitFileException e) {
-            failure = new RefusedException(Reason.INVALID_CONFIG, String.valueOf(e.getMessage()));
-            return null;
-        }
     }
 
     private SourceRecord record(Path path, byte[] value) {

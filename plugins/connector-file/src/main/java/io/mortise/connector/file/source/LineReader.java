@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import java.nio.file.StandardOpenOption;
 /** Cuts a file into lines, and knows the byte behind each. */
 final class LineReader implements AutoCloseable {
     private static final int CHUNK = 1 << 16;
+    private static final long FNV_BASIS = 0xcbf29ce484222325L;
+    private static final long FNV_PRIME = 0x100000001b3L;
 
     private final FileChannel channel;
     private final Charset charset;
@@ -29,11 +32,25 @@ final class LineReader implements AutoCloseable {
     /** Of the first byte in the buffer. */
     private long position;
 
+    /** FNV-1a of the bytes before the position. Unlike the JDK's checksums, it can be resumed. */
+    private long hash = FNV_BASIS;
+
+    private final boolean alwaysSplitsAtCr;
+    private boolean splitsAtCr;
+    private char terminator;
+    private long malformedLines;
+
+    /** A position and the hash of the content before it. */
+    record Mark(long bytes, long hash) {}
+
     /**
      * @param longest bytes of a line
+     * @param splitsAtCr whether every CR ends a line, so that CR LF yields an extra empty line
      * @throws UnfitFileException it has a byte order mark of another character set
      */
-    LineReader(Path path, Charset charset, int longest) throws IOException {
+    LineReader(Path path, Charset charset, int longest, boolean splitsAtCr) throws IOException {
+        this.alwaysSplitsAtCr = splitsAtCr;
+        this.splitsAtCr = splitsAtCr;
         this.channel = FileChannel.open(path, StandardOpenOption.READ);
         this.longest = longest;
         this.buffer = ByteBuffer.allocate(Math.max(longest, CHUNK) + CHUNK).flip();
@@ -94,10 +111,52 @@ final class LineReader implements AutoCloseable {
         return position;
     }
 
-    /** Goes on there; never before the first line. */
-    void moveTo(long bytes) {
-        position = Math.max(first, bytes);
+    Mark mark() {
+        return new Mark(position, hash);
+    }
+
+    void moveTo(Mark mark) {
+        position = Math.max(first, mark.bytes());
+        hash = mark.hash();
         buffer.clear().flip();
+    }
+
+    /** Moves to the first line. */
+    void rewind() {
+        moveTo(new Mark(first, FNV_BASIS));
+    }
+
+    /** Reads and hashes the content up to a position, or to the end of the file. */
+    void skipTo(long bytes) throws IOException {
+        while (position < bytes && (buffer.hasRemaining() || fill())) {
+            consume((int) Math.min(buffer.remaining(), bytes - position));
+        }
+    }
+
+    private void consume(int length) {
+        byte[] bytes = buffer.array();
+        int end = buffer.position() + length;
+        long updated = hash;
+        for (int i = buffer.position(); i < end; i++) {
+            updated = (updated ^ (bytes[i] & 0xFF)) * FNV_PRIME;
+        }
+        hash = updated;
+        buffer.position(end);
+        position += length;
+    }
+
+    /** Returns the character that ended the last line. */
+    char terminator() {
+        return terminator;
+    }
+
+    /** Returns the number of lines so far in which invalid bytes were replaced. */
+    long malformedLines() {
+        return malformedLines;
+    }
+
+    Charset charset() {
+        return charset;
     }
 
     /**
@@ -119,24 +178,38 @@ final class LineReader implements AutoCloseable {
                 return cut(end, unit);
             }
             from = buffer.remaining() - buffer.remaining() % unit;
-            if (buffer.remaining() > longest) {
+            boolean tooLong = buffer.remaining() > longest;
+            if (!tooLong && fill()) {
+                continue;
+            }
+            if (!splitsAtCr && buffer.hasRemaining() && hasCrLineEnds()) {
+                splitsAtCr = true;
+                from = 0;
+            } else if (tooLong) {
                 pass();
                 throw new UnfitLineException("it is longer than " + longest + " bytes", "");
-            }
-            if (!fill()) {
+            } else {
                 return last && buffer.hasRemaining() ? cut(buffer.remaining(), 0) : null;
             }
         }
+    }
+
+    /** Returns true if the start of the file has no LF, and a CR that more text follows. */
+    private boolean hasCrLineEnds() throws IOException {
+        String start = new String(head((int) Math.min(size(), CHUNK)), charset);
+        int cr = start.indexOf('\r');
+        return cr >= 0 && cr < start.length() - 1 && start.indexOf('\n') < 0;
     }
 
     /** Where the next one is, from the buffer's position; -1 if there is none. */
     private int lineBreak(int from) {
         for (int i = from; i + unit <= buffer.remaining(); i += unit) {
             int at = buffer.position() + i;
-            if (unit == 1 && buffer.get(at) == '\n'
-                    || unit == 2
-                            && buffer.get(at + (bigEndian ? 1 : 0)) == '\n'
-                            && buffer.get(at + (bigEndian ? 0 : 1)) == 0) {
+            byte low = buffer.get(unit == 2 && bigEndian ? at + 1 : at);
+            if ((low == '\n' || (low == '\r' && splitsAtCr))
+                    && (unit == 1 || buffer.get(bigEndian ? at : at + 1) == 0)) {
+                terminator = (char) low;
+                splitsAtCr = alwaysSplitsAtCr || low == '\r';
                 return i;
             }
         }
@@ -145,8 +218,14 @@ final class LineReader implements AutoCloseable {
 
     private String cut(int length, int behind) {
         String line = new String(buffer.array(), buffer.position(), length, charset);
-        buffer.position(buffer.position() + length + behind);
-        position += length + behind;
+        if (line.indexOf('\ufffd') >= 0) {
+            try {
+                charset.newDecoder().decode(buffer.slice(buffer.position(), length));
+            } catch (CharacterCodingException e) {
+                malformedLines++;
+            }
+        }
+        consume(length + behind);
         return line.endsWith("\r") ? line.substring(0, line.length() - 1) : line;
     }
 
@@ -163,15 +242,13 @@ final class LineReader implements AutoCloseable {
         int end = -1;
         while (end < 0) {
             int whole = buffer.remaining() - buffer.remaining() % unit;
-            buffer.position(buffer.position() + whole);
-            position += whole;
+            consume(whole);
             if (!fill()) {
                 return;
             }
             end = lineBreak(0);
         }
-        buffer.position(buffer.position() + end + unit);
-        position += end + unit;
+        consume(end + unit);
     }
 
     @Override

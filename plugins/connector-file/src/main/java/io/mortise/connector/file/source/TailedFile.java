@@ -3,6 +3,8 @@
 package io.mortise.connector.file.source;
 
 import io.mortise.connector.file.mapping.LineValues;
+import io.mortise.connector.file.source.LineReader.Mark;
+import io.mortise.connector.file.source.LineReader.UnfitFileException;
 import io.mortise.connector.file.source.LineReader.UnfitLineException;
 import io.mortise.spi.connector.Settings;
 
@@ -21,39 +23,84 @@ final class TailedFile implements AutoCloseable {
     private final String file;
     private final LineReader lines;
     private final LineValues values;
-    private final boolean complete;
+    private final Path path;
     private final int longest;
+    private final long titleRows;
+    private boolean complete;
     private boolean headed;
+    private boolean renamed;
+    private long modifiedMillis;
+
+    /** The size of the file when {@link #modifiedMillis} was read. */
+    private long knownSize;
+
     private int checkedBytes;
     private String checksum = "0";
 
-    /**
-     * Opens it.
-     *
-     * @param from where to go on; 0: at its beginning
-     */
-    TailedFile(Path path, Settings settings, long from) throws IOException {
+    /** Opens a file at its start. */
+    TailedFile(Path path, Settings settings) throws IOException {
+        this.path = path;
         file = FilePosition.fileAt(path);
+        modifiedMillis = Files.getLastModifiedTime(path).toMillis();
         complete = settings.flag("complete");
         values = new LineValues(settings);
         longest = (int) settings.integer("line.max.bytes");
-        lines = new LineReader(path, Charset.forName(settings.text("charset")), longest);
-        try {
-            headed = !values.hasHeader() || from > 0 && readHeader();
-            lines.moveTo(from);
-            extendChecksum();
-        } catch (IOException | RuntimeException e) {
-            lines.close();
-            throw e;
-        }
+        boolean csv = settings.text("format").equals("csv");
+        titleRows = csv ? settings.integer("csv.skip.rows") : 0;
+        lines = new LineReader(path, Charset.forName(settings.text("charset")), longest, csv);
     }
 
-    private boolean readHeader() throws IOException {
-        String header = lines.next(complete);
-        if (header != null) {
-            values.header(header);
+    /** Moves to a position. Returns false if the content before it is not what was read. */
+    boolean resume(FilePosition place) throws IOException {
+        String start = checksumOf((int) Math.min(place.bytes(), MOST_CHECKED_BYTES));
+        if (lines.size() < place.bytes()
+                || (!place.checksum().isEmpty() && !place.checksum().equals(start))) {
+            return false;
         }
-        return header != null;
+        boolean sameFile = file.equals(place.file());
+        Long hash = place.hash();
+        if (sameFile && hash != null) {
+            lines.moveTo(new Mark(place.bytes(), hash));
+        } else {
+            lines.skipTo(place.bytes());
+        }
+        extendChecksum();
+        return sameFile || (hash != null && hash == lines.mark().hash());
+    }
+
+    /** Marks the file as rotated, so that its last line needs no line break. */
+    void markRenamed() {
+        renamed = true;
+        complete = true;
+    }
+
+    boolean isRenamed() {
+        return renamed;
+    }
+
+    /** Reads the title rows and the header. Returns false if they are not complete yet. */
+    private boolean readHeader() throws IOException {
+        Mark resume = lines.mark();
+        lines.rewind();
+        long rows = titleRows + (values.hasHeader() ? 1 : 0);
+        try {
+            for (long i = 0; i < rows; i++) {
+                String row = nextRow();
+                if (row == null) {
+                    lines.moveTo(resume);
+                    return false;
+                }
+                if (i == titleRows) {
+                    values.header(row);
+                }
+            }
+        } catch (UnfitLineException | IllegalArgumentException e) {
+            throw new UnfitFileException("the header of " + path + ": " + e.getMessage());
+        }
+        if (resume.bytes() > lines.position()) {
+            lines.moveTo(resume);
+        }
+        return true;
     }
 
     /** Whether this is the file that has the path's name now. */
@@ -64,7 +111,14 @@ final class TailedFile implements AutoCloseable {
     /** Behind the last line. */
     FilePosition place() throws IOException {
         extendChecksum();
-        return new FilePosition(lines.position(), file, checksum);
+        if (lines.position() > knownSize) {
+            knownSize = lines.size();
+            if (isAt(path)) {
+                modifiedMillis = Files.getLastModifiedTime(path).toMillis();
+            }
+        }
+        return new FilePosition(
+                lines.position(), file, checksum, lines.mark().hash(), modifiedMillis);
     }
 
     private void extendChecksum() throws IOException {
@@ -104,19 +158,39 @@ final class TailedFile implements AutoCloseable {
                 return null;
             }
         }
-        long before = lines.position();
-        String line = lines.next(complete);
-        if (line != null && values.goesOn(line, false)) {
-            line = continued(line, before);
+        for (String row = nextRow(); row != null; row = nextRow()) {
+            try {
+                byte[] value = values.value(row);
+                if (value != null) {
+                    return value;
+                }
+            } catch (IllegalArgumentException e) {
+                throw new UnfitLineException(String.valueOf(e.getMessage()), row);
+            }
         }
-        if (line == null) {
-            return null;
+        return null;
+    }
+
+    /** Returns the next row that is not blank, or null. A row of CSV may span several lines. */
+    private @Nullable String nextRow() throws IOException {
+        long malformed = lines.malformedLines();
+        Mark start;
+        String row;
+        do {
+            start = lines.mark();
+            row = lines.next(complete);
+        } while (row != null && values.isBlank(row));
+        if (row != null && values.goesOn(row, false)) {
+            row = continued(row, start);
         }
-        try {
-            return values.value(line);
-        } catch (IllegalArgumentException e) {
-            throw new UnfitLineException(String.valueOf(e.getMessage()), line);
+        if (row != null && lines.malformedLines() > malformed) {
+            throw new UnfitLineException(
+                    "it is not valid "
+                            + lines.charset()
+                            + ": set charset to the file's encoding, such as windows-1252",
+                    row);
         }
+        return row;
     }
 
     /**
@@ -126,17 +200,18 @@ final class TailedFile implements AutoCloseable {
      * @return null if they are not written yet
      * @throws UnfitLineException no quote closes it; only the first line is passed
      */
-    private @Nullable String continued(String first, long start) throws IOException {
-        long second = lines.position();
-        var whole = new StringBuilder(first);
+    private @Nullable String continued(String first, Mark start) throws IOException {
+        Mark second = lines.mark();
+        var whole = new StringBuilder(first).append(lines.terminator());
         String why = "a quote is not closed within " + longest + " bytes";
         try {
             String more = lines.next(complete);
-            while (more != null && lines.position() - start <= longest) {
-                whole.append('\n').append(more);
+            while (more != null && lines.position() - start.bytes() <= longest) {
+                whole.append(more);
                 if (!values.goesOn(more, true)) {
                     return whole.toString();
                 }
+                whole.append(lines.terminator());
                 more = lines.next(complete);
             }
             if (more == null && !complete) {

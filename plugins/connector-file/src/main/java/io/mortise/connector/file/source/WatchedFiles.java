@@ -38,4 +38,11 @@ public record WatchedFiles(Path path) {
         found.sort(null);
         return found;
     }
+
+    /** Returns true if the name of a file matches the pattern. */
+    boolean matches(Path file) {
+        return path.getFileSystem()
+                .getPathMatcher("glob:" + path.getFileName())
+                .matches(file.getFileName());
+    }
 }

@@ -10,8 +10,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.http.client.Signature;
+import io.mortise.connector.http.sink.HttpSink;
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.connector.testing.TlsCheck;
+import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.spi.testing.connector.SinkHarness;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterAll;
@@ -28,6 +32,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Webhooks out of a broker and into one. */
 class HttpConnectorTest {
@@ -84,7 +91,7 @@ class HttpConnectorTest {
         assertThat(headers.getFirst("X-Shop")).isEqualTo("a b");
         assertThat(headers.getFirst("Mortise-Key")).isEqualTo("line+1%2F%E2%82%AC");
         String id = headers.getFirst("Webhook-Id");
-        assertThat(id).startsWith("hook-orders-").isEqualTo(headers.getFirst("Idempotency-Key"));
+        assertThat(id).startsWith("hook-orders@").isEqualTo(headers.getFirst("Idempotency-Key"));
         long seconds = Long.parseLong(headers.getFirst("Webhook-Timestamp"));
         assertThat(headers.getFirst("Webhook-Signature"))
                 .isEqualTo(
@@ -185,6 +192,57 @@ class HttpConnectorTest {
                             .POST(BodyPublishers.ofString(body))
                             .build(),
                     BodyHandlers.ofString());
+        }
+    }
+
+    @Test
+    void aRateLimitedReceiverGetsEachRecordOnce() throws Exception {
+        broker.topic("limited", 1);
+        List<String> bodies = IntStream.range(0, 6).mapToObj("{\"n\":%d}"::formatted).toList();
+        bodies.forEach(it -> broker.publish("limited", it));
+        broker.publish("limited", "{\"n\":\"not a number\"}");
+        receiver.quota = 0;
+        broker.connector(
+                "limited",
+                PLUGIN,
+                "limited",
+                """
+                {"url": "%s", "errors.tolerance": "all", "transforms": "cast",
+                 "transforms.cast.type": "Cast$Value", "transforms.cast.spec": "n:int32"}
+                """
+                        .formatted(receiver.url()));
+        for (int quota : List.of(2, 4, 6)) {
+            receiver.quota = quota;
+            ConnectorBroker.await(
+                    () -> broker.status("limited").path("written").asInt() == quota,
+                    () -> quota + " records are not counted");
+        }
+        assertThat(receiver.taken).extracting(Receiver.Request::body).isEqualTo(bodies);
+        assertThat(broker.status("limited").path("rejected").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void aBinaryKeyIsPreservedAndABatchHasOnlyUtf8() throws Exception {
+        var settings = Map.of("url", receiver.url(), "body", "array", "errors.tolerance", "all");
+        try (var sink = new SinkHarness(new HttpSink(), "bytes", settings, "t");
+                var run = sink.task()) {
+            sink.append(
+                    new SinkRecord(
+                            "t", "t", 0, 0, 0, new byte[] {-1, 0}, new byte[] {'1'}, List.of()));
+            sink.append(0, 1, null, new byte[] {0, '[', 0, ']'});
+            run.finish();
+            assertThat(receiver.taken.getFirst().headers().getFirst("Mortise-Key"))
+                    .isEqualTo("%FF%00");
+            assertThat(run.rejected())
+                    .extracting(it -> it.why())
+                    .containsExactly("its value is no JSON");
+        }
+    }
+
+    @Test
+    void tlsVerifiesTheCertificateAndTheHostName() throws Exception {
+        try (var tls = new TlsCheck(URI.create(receiver.url()).getPort())) {
+            tls.verify(new HttpSink(), address -> Map.of("url", "https://" + address));
         }
     }
 }

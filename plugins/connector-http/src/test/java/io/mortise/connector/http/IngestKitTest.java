@@ -2,13 +2,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.connector.http.source.HttpSource;
+import io.mortise.connector.testing.AwkwardValues;
 import io.mortise.spi.connector.SourceConnector;
+import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.connector.SourceConnectorTck;
+import io.mortise.spi.testing.connector.SourceHarness;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -53,5 +65,49 @@ class IngestKitTest extends SourceConnectorTck {
     @Override
     protected void back() throws Exception {
         sender.back();
+    }
+
+    private Socket post(String header, byte[] body) throws IOException {
+        var socket = new Socket("127.0.0.1", sender.port());
+        socket.setSoTimeout(60_000);
+        String head =
+                "POST / HTTP/1.0\r\nKey: %s\r\n%s\r\nContent-Length: %d\r\n\r\n"
+                        .formatted(AwkwardValues.TEXT, header, body.length);
+        socket.getOutputStream().write(head.getBytes(UTF_8));
+        socket.getOutputStream().write(body);
+        return socket;
+    }
+
+    @Test
+    void awkwardValuesArriveExactly() throws Exception {
+        Map<String, String> settings = new HashMap<>(settings());
+        settings.put("key.header", "Key");
+        String lines = "Content-Type: application/x-ndjson";
+        List<byte[]> expected = new ArrayList<>(AwkwardValues.bodies(1_000_000));
+        List<Socket> sockets = new ArrayList<>();
+        try (var source = new SourceHarness(connector(), "values", settings);
+                var run = source.task()) {
+            run.start();
+            for (byte[] body : expected) {
+                sockets.add(post("Content-Type: application/octet-stream", body));
+            }
+            sockets.add(post(lines, new byte[] {'"', -4, '"', '\r', '\n'}));
+            expected.add(new byte[] {'"', -4, '"'});
+            sockets.add(post(lines + "\r\nContent-Encoding: gzip", new byte[1]));
+            assertThat(sockets.getLast().getInputStream().readNBytes(12))
+                    .asString(UTF_8)
+                    .endsWith("415");
+            run.bring(records -> records.size() >= expected.size());
+            assertThat(source.records())
+                    .extracting(SourceRecord::value)
+                    .containsExactlyInAnyOrderElementsOf(expected);
+            assertThat(source.records())
+                    .extracting(it -> new String(it.key(), UTF_8))
+                    .containsOnly(AwkwardValues.TEXT);
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
     }
 }

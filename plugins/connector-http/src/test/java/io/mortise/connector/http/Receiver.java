@@ -32,6 +32,9 @@ final class Receiver implements AutoCloseable {
 
     volatile String retryAfter = "";
 
+    /** The number of requests that it takes in total before it answers 429. */
+    volatile int quota = Integer.MAX_VALUE;
+
     /** All requests, taken or not. */
     volatile int asked;
 
@@ -53,6 +56,9 @@ final class Receiver implements AutoCloseable {
             asked++;
             String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
             int answer = status == 0 ? deserved(body) : status;
+            if (taken.size() >= quota) {
+                answer = 429;
+            }
             if (answer == 204) {
                 taken.add(
                         new Request(

@@ -3,6 +3,7 @@
 package io.mortise.connector.opensearch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -12,6 +13,8 @@ import io.mortise.connector.opensearch.mapping.ActionMapper;
 import io.mortise.connector.opensearch.sink.OpenSearchSink;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.SharedServer;
+import io.mortise.connector.testing.TlsCheck;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
@@ -20,12 +23,16 @@ import io.mortise.spi.testing.connector.SinkRun;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -336,7 +343,7 @@ class OpenSearchRecordsTest {
                     for (int i = 1; i < lines.size(); i += 2) {
                         int status = lines.get(i).contains("bad") ? 400 : 200;
                         items.add(
-                                "{\"update\":{\"status\":%d}}"
+                                "{\"update\":{\"status\":%d,\"error\":{\"type\":\"parse_exception\"}}}"
                                         .formatted(first.getAndSet(false) ? 429 : status));
                     }
                     byte[] answer = ("{\"items\":" + items + "}").getBytes(UTF_8);
@@ -355,6 +362,85 @@ class OpenSearchRecordsTest {
                     .startsWith("1: 400");
         } finally {
             busy.stop(0);
+        }
+    }
+
+    @Tag("deep")
+    @ParameterizedTest
+    @ValueSource(strings = {"index_closed", "shards open", "does not exist"})
+    void aStateOfTheClusterRejectsNoRecord(String state) throws Exception {
+        server.ask("PUT", topic + "-other", "");
+        var settings = Map.of("connection.url", server.url(), "errors.tolerance", "all");
+        try (var harness = new SinkHarness(new OpenSearchSink(), topic, settings, topic);
+                SinkRun run = harness.task()) {
+            harness.append(0, 0, null, "{}".getBytes(UTF_8));
+            run.start();
+            try {
+                setState(state, true);
+                assertThatThrownBy(() -> run.put(1))
+                        .isInstanceOf(RetriableException.class)
+                        .hasMessageContaining(state);
+            } finally {
+                setState(state, false);
+            }
+            run.finish();
+            assertThat(run.rejected()).isEmpty();
+        }
+        assertThat(sources(topic)).containsExactly("{}");
+    }
+
+    private void setState(String state, boolean broken) throws Exception {
+        if (state.equals("shards open")) {
+            server.ask(
+                    "PUT",
+                    "_cluster/settings",
+                    "{\"transient\":{\"cluster.max_shards_per_node\":%s}}"
+                            .formatted(broken ? "1" : "null"));
+            return;
+        }
+        server.ask("PUT", topic, "");
+        if (state.equals("index_closed")) {
+            server.ask("POST", topic + (broken ? "/_close" : "/_open"), "");
+        } else {
+            server.ask(
+                    "PUT",
+                    topic + "/_settings",
+                    "{\"default_pipeline\":\"%s\"}".formatted(broken ? "missing" : "_none"));
+        }
+    }
+
+    @Test
+    void aVersionConflictIsReportedUnlessItIsARepeat(@TempDir Path data) throws Exception {
+        String settings =
+                """
+                {"connection.url": "%s", "index": "%s", "document.id.strategy": "key",
+                 "errors.tolerance": "all"}
+                """
+                        .formatted(server.url(), topic);
+        try (var broker = ConnectorBroker.start(data, "connector-opensearch")) {
+            broker.publish("a/k", "{\"n\":1}");
+            broker.publish("a/k", "{\"n\":2}");
+            for (String name : List.of("first", "repeat")) {
+                broker.connector(name, "connector-opensearch", "a", settings);
+                ConnectorBroker.await(
+                        () -> broker.status(name).path("written").asInt() == 2,
+                        () -> name + " has not written both records");
+            }
+            broker.publish("b/k", "{\"n\":3}");
+            broker.connector("moved", "connector-opensearch", "b", settings);
+            ConnectorBroker.await(
+                    () -> broker.status("moved").toString().contains("from another partition"),
+                    () -> "the conflict is not reported");
+        }
+        assertThat(sources(topic)).containsExactly("{\"n\":2}");
+    }
+
+    @Test
+    void tlsVerifiesTheCertificateAndTheHostName() throws Exception {
+        try (var tls = new TlsCheck(URI.create(server.directUrl()).getPort())) {
+            tls.verify(
+                    new OpenSearchSink(),
+                    address -> Map.of("connection.url", "https://" + address));
         }
     }
 }

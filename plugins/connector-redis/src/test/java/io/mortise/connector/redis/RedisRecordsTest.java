@@ -10,6 +10,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.connector.redis.sink.RedisSink;
 import io.mortise.connector.redis.source.RedisChannels;
 import io.mortise.connector.redis.source.RedisStreams;
+import io.mortise.connector.testing.AwkwardValues;
+import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.connector.testing.TlsCheck;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
@@ -23,10 +26,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import redis.clients.jedis.Protocol.Command;
 
+import java.net.URI;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -211,5 +219,122 @@ class RedisRecordsTest {
                 .extracting(SettingFault::setting)
                 .containsExactly("connection.uri", "redis.key");
         assertThat(new RedisSink().validate(settings).toString()).doesNotContain("secret");
+    }
+
+    @Test
+    void anUnpairedSurrogateIsRejected() throws Exception {
+        assertThat(
+                        carry(
+                                Map.of(),
+                                "k",
+                                "{\"a\":\"\\ud83d\"}",
+                                "k",
+                                "{\"\\ud83d\":1}",
+                                "k",
+                                "{\"a\":\"\\ud83d\\ude00\"}"))
+                .hasSize(2)
+                .allMatch(it -> it.contains("surrogate"));
+    }
+
+    @Test
+    void evictedPositionsDoNotRepeatJobs() throws Exception {
+        var settings = Map.of("connection.uri", server.uri(), "redis.type", "list");
+        String key = "mortise:offsets:" + topic;
+        server.ask(Command.CONFIG, "SET", "maxmemory-policy", "allkeys-lru");
+        try (var harness = new SinkHarness(new RedisSink(), topic, settings, topic);
+                SinkRun run = harness.task()) {
+            harness.append(0, 0, null, new byte[1]);
+            run.finish();
+            evictAll();
+            ConnectorBroker.await(
+                    () -> {
+                        run.flush();
+                        return server.ask(Command.EXISTS, key).equals(1L);
+                    },
+                    () -> "a running task does not restore its positions");
+            run.stop();
+            run.finish();
+            run.stop();
+            evictAll();
+            assertThatThrownBy(run::finish).hasMessageContaining("maxmemory-policy");
+            assertThat(server.ask(Command.LLEN, topic)).isEqualTo(0L);
+        } finally {
+            server.ask(Command.CONFIG, "SET", "maxmemory-policy", "noeviction");
+            server.ask(Command.CONFIG, "RESETSTAT");
+        }
+    }
+
+    private static void evictAll() {
+        server.ask(Command.CONFIG, "SET", "maxmemory", "1");
+        ConnectorBroker.await(() -> server.ask(Command.DBSIZE).equals(0L), () -> "keys remain");
+        server.ask(Command.CONFIG, "SET", "maxmemory", "0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "channel"})
+    void awkwardValuesArriveExactly(String type) throws Exception {
+        var out = Map.of("connection.uri", server.uri(), "redis.type", type, "redis.key", "${key}");
+        var in =
+                Map.of(
+                        "connection.uri",
+                        server.uri(),
+                        "redis." + type + "s",
+                        AwkwardValues.TEXT,
+                        "topic",
+                        topic);
+        try (var sink = new SinkHarness(new RedisSink(), topic, out, topic);
+                var source =
+                        new SourceHarness(
+                                type.equals("stream") ? new RedisStreams() : new RedisChannels(),
+                                topic,
+                                in)) {
+            AwkwardValues.assertRoundTrip(sink, source, topic, AwkwardValues.bodies(5 << 20));
+        }
+    }
+
+    @Test
+    void aBinaryFieldIsMarkedAsBase64() throws Exception {
+        server.ask(
+                Command.EVAL,
+                "redis.call('XADD', KEYS[1], '*', 'a', '\\255', 'b', '/w==')",
+                "1",
+                topic);
+        try (var source =
+                        new SourceHarness(
+                                new RedisStreams(),
+                                topic,
+                                Map.of("connection.uri", server.uri(), "redis.streams", topic));
+                var run = source.task()) {
+            run.bring(records -> !records.isEmpty());
+            SourceRecord record = source.records().getFirst();
+            assertThat(record.value()).asString(UTF_8).isEqualTo("{\"a\":\"/w==\",\"b\":\"/w==\"}");
+            assertThat(record.headers())
+                    .extracting(it -> it.name() + "=" + new String(it.value(), UTF_8))
+                    .containsExactly("redis.base64.value=a");
+        }
+    }
+
+    @Tag("deep")
+    @Test
+    void entriesThatExceedOneReplyAreReadInSmallerGroups() throws Exception {
+        String value = "x".repeat((int) (Runtime.getRuntime().maxMemory() / 16 / 280));
+        server.askAll(
+                Command.XADD, Collections.nCopies(300, new String[] {topic, "*", "value", value}));
+        try (var source =
+                        new SourceHarness(
+                                new RedisStreams(),
+                                topic,
+                                Map.of("connection.uri", server.uri(), "redis.streams", topic));
+                var run = source.task()) {
+            run.bring(records -> records.size() >= 300);
+            assertThat(source.records()).hasSize(300);
+        }
+    }
+
+    @Test
+    void tlsVerifiesTheCertificateAndTheHostName() throws Exception {
+        try (var tls = new TlsCheck(URI.create(server.uri()).getPort())) {
+            tls.verify(new RedisSink(), address -> Map.of("connection.uri", "rediss://" + address));
+        }
     }
 }

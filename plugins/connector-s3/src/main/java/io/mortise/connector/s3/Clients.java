@@ -6,11 +6,13 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.TrustedCertificates;
 
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
@@ -22,7 +24,9 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -30,7 +34,14 @@ import java.time.Duration;
 
 /** Clients of S3, and what their failures mean. */
 final class Clients {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final String TIMEOUT = "timeout.ms";
+    static final String MIN_RATE = "upload.min.bytes.per.second";
+
+    /** Allows network buffers to drain on a slow line after the last byte was written. */
+    private static final Duration DRAIN_TIME = Duration.ofSeconds(90);
+
+    private static final int MAX_RESPONSE_BYTES = 1 << 20;
+    private static final int REQUEST_TIMEOUT = 408;
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
@@ -55,8 +66,22 @@ final class Clients {
         }
     }
 
+    /** Returns the time limit of a request with a body of the given size. */
+    static Duration uploadTimeout(Settings settings, long bytes) {
+        return Duration.ofMillis(
+                settings.integer(TIMEOUT) + bytes * 1_000 / settings.integer(MIN_RATE));
+    }
+
     /** Everything it needs is in the settings: it asks no file and no metadata service. */
     static S3Client open(Settings settings) {
+        return open(settings, Duration.ofMillis(settings.integer(TIMEOUT)), MAX_RESPONSE_BYTES);
+    }
+
+    static S3Client open(Settings settings, Duration timeout, int maxResponseBytes) {
+        var http = UrlConnectionHttpClient.builder().socketTimeout(timeout.plus(DRAIN_TIME));
+        if (TrustedCertificates.isSet(settings)) {
+            http.tlsTrustManagersProvider(() -> TrustedCertificates.trustManagers(settings));
+        }
         String id = settings.text("access.key.id");
         String secret = settings.text("secret.access.key");
         boolean path =
@@ -75,8 +100,8 @@ final class Clients {
                         .overrideConfiguration(
                                 it ->
                                         it.defaultProfileFile(ProfileFile.aggregator().build())
-                                                .apiCallTimeout(PATIENCE))
-                        .httpClient(new CheckedAnswers(UrlConnectionHttpClient.create()));
+                                                .apiCallTimeout(timeout))
+                        .httpClient(new CheckedAnswers(http.build(), maxResponseBytes));
         if (settings.has("endpoint")) {
             builder.endpointOverride(URI.create(settings.text("endpoint")));
         }
@@ -100,7 +125,7 @@ final class Clients {
         if (failure instanceof S3Exception answer) {
             int status = answer.statusCode();
             String text = what + ": " + meaning(status) + " (" + status + ")";
-            if (status >= SERVER || status == TOO_MANY || status == CONFLICT) {
+            if (status >= SERVER || status == TOO_MANY || status == CONFLICT || isTimeout(answer)) {
                 return new RetriableException(text + " " + answer.getMessage(), answer);
             }
             throw new RefusedException(Reason.INVALID_CONFIG, text + " " + answer.getMessage());
@@ -108,8 +133,15 @@ final class Clients {
         return new RetriableException(what + ": " + failure.getMessage(), failure);
     }
 
-    /** The SDK lets the failure to read an answer that is no HTTP pass as none of its own. */
-    private record CheckedAnswers(SdkHttpClient plain) implements SdkHttpClient {
+    /** Amazon answers a stalled upload with status 400 and the code RequestTimeout. */
+    private static boolean isTimeout(S3Exception answer) {
+        return answer.statusCode() == REQUEST_TIMEOUT
+                || (answer.awsErrorDetails() != null
+                        && "RequestTimeout".equals(answer.awsErrorDetails().errorCode()));
+    }
+
+    /** Limits the size of responses, and reports malformed ones as I/O errors. */
+    private record CheckedAnswers(SdkHttpClient plain, int maxBytes) implements SdkHttpClient {
         @Override
         public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
             ExecutableHttpRequest prepared = plain.prepareRequest(request);
@@ -117,7 +149,7 @@ final class Clients {
                 @Override
                 public HttpExecuteResponse call() throws IOException {
                     try {
-                        return prepared.call();
+                        return bounded(prepared.call());
                     } catch (UncheckedIOException broken) {
                         throw broken.getCause();
                     } catch (IllegalArgumentException noStatus) {
@@ -130,6 +162,22 @@ final class Clients {
                     prepared.abort();
                 }
             };
+        }
+
+        private HttpExecuteResponse bounded(HttpExecuteResponse response) throws IOException {
+            if (response.responseBody().isEmpty()) {
+                return response;
+            }
+            try (InputStream body = response.responseBody().get()) {
+                byte[] bytes = body.readNBytes(maxBytes);
+                if (body.read() >= 0) {
+                    throw new IOException("the response exceeds " + maxBytes + " bytes");
+                }
+                return HttpExecuteResponse.builder()
+                        .response(response.httpResponse())
+                        .responseBody(AbortableInputStream.create(new ByteArrayInputStream(bytes)))
+                        .build();
+            }
         }
 
         @Override

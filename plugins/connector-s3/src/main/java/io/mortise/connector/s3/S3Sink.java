@@ -9,6 +9,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TrustedCertificates;
 
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -51,6 +52,15 @@ final class S3Sink implements SinkConnector {
                                         + " path if there is an endpoint.")
                         .oneOf("auto", "path", "host")
                         .orElse("auto")
+                        .in(CONNECTION),
+                TrustedCertificates.SETTING,
+                Setting.integer(Clients.TIMEOUT, "The time limit of a request, without its upload.")
+                        .between(1, 3_600_000)
+                        .orElse("30000")
+                        .in(CONNECTION),
+                Setting.integer(Clients.MIN_RATE, "An upload that is slower than this is retried.")
+                        .between(1, 1 << 30)
+                        .orElse("8192")
                         .in(CONNECTION),
                 Setting.text(
                                 "object.name",
@@ -124,6 +134,9 @@ final class S3Sink implements SinkConnector {
                     new SettingFault(
                             "object.compression", "must be none or gzip, except for parquet"));
         }
+        faults.addAll(
+                TrustedCertificates.faults(
+                        settings, !settings.text("endpoint").startsWith("http:")));
         return faults;
     }
 

@@ -20,6 +20,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -249,11 +250,14 @@ final class S3SinkTask implements SinkTask {
     private long store(ObjectBody object) throws IOException, RetriableException {
         S3Client to = Objects.requireNonNull(client, "put before start");
         String bucket = settings.text("bucket");
+        byte[] body = object.finish();
+        Duration timeout = Clients.uploadTimeout(settings, body.length);
         PutObjectRequest request =
                 PutObjectRequest.builder()
                         .bucket(bucket)
                         .key(object.name())
                         .ifNoneMatch("*")
+                        .overrideConfiguration(it -> it.apiCallTimeout(timeout))
                         .contentType(format.contentType())
                         .contentEncoding(format.contentEncoding())
                         .metadata(
@@ -266,7 +270,7 @@ final class S3SinkTask implements SinkTask {
                                         context.connector()))
                         .build();
         try {
-            to.putObject(request, RequestBody.fromBytes(object.finish()));
+            to.putObject(request, RequestBody.fromBytes(body));
             return object.nextOffset();
         } catch (SdkException failure) {
             if (failure instanceof S3Exception answer

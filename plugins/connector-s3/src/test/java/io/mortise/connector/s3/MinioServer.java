@@ -41,7 +41,7 @@ public final class MinioServer implements AutoCloseable {
         data = Files.createTempDirectory("mortise-minio");
         port = FreePorts.next();
         process = started();
-        client = Clients.open(new Settings(settings()));
+        client = Clients.open(new Settings(settings()), Duration.ofSeconds(30), Integer.MAX_VALUE);
         client.createBucket(it -> it.bucket(BUCKET));
     }
 

@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.connector.testing.Relay;
+import io.mortise.connector.testing.TlsCheck;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.Settings;
 import io.mortise.spi.testing.connector.SinkHarness;
 
 import org.junit.jupiter.api.AfterAll;
@@ -17,8 +20,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -199,6 +205,68 @@ class S3PipelineTest {
             broker.publish("routed", "{}");
             broker.connector("routed", "connector-s3", "routed", settings);
             assertThat(broker.awaitState("routed", "FAILED").toString()).contains("object.name");
+        }
+    }
+
+    private static int port() {
+        return URI.create(minio.settings().get("endpoint")).getPort();
+    }
+
+    private static Map<String, String> through(String endpoint) {
+        Map<String, String> all = new HashMap<>(minio.settings());
+        all.put("endpoint", endpoint);
+        return all;
+    }
+
+    @Test
+    void anUploadMayTakeLongerThanTheRequestTimeout() throws Exception {
+        String value = '"' + "x".repeat(400_000) + '"';
+        try (var relay = Relay.slow(port(), 200_000)) {
+            Map<String, String> all = through("http://127.0.0.1:" + relay.port());
+            all.putAll(Map.of("timeout.ms", "1000", "object.max.records", "1"));
+            try (var harness = new SinkHarness(new S3Sink(), "slow", all, "slow");
+                    var run = harness.task()) {
+                run.finish();
+                harness.append(0, 0, null, value.getBytes(UTF_8));
+                run.put(1);
+            }
+        }
+        assertThat(lines("slow/")).isEqualTo(value + "\n");
+    }
+
+    @Test
+    void onlyStoredRecordsAreCounted() throws Exception {
+        try (ConnectorBroker broker = ConnectorBroker.start(data, "connector-s3")) {
+            broker.topic("counted", 1);
+            List.of("1", "{", "2", "3", "4").forEach(it -> broker.publish("counted", it));
+            broker.connector(
+                    "counted",
+                    "connector-s3",
+                    "counted",
+                    settings(Map.of("object.max.records", "3", "errors.tolerance", "all")));
+            ConnectorBroker.await(
+                    () -> broker.status("counted").path("written").asInt() > 0,
+                    () -> "nothing is counted");
+            assertThat(broker.status("counted").path("written").asInt()).isEqualTo(3);
+            List.of("5", "6").forEach(it -> broker.publish("counted", it));
+            ConnectorBroker.await(
+                    () -> broker.status("counted").path("written").asInt() == 6,
+                    () -> "the second object is not counted");
+        }
+    }
+
+    @Test
+    void theSizeOfAResponseIsLimited() {
+        try (var client =
+                Clients.open(new Settings(minio.settings()), Duration.ofSeconds(30), 10)) {
+            assertThatThrownBy(client::listBuckets).hasMessageContaining("exceeds 10 bytes");
+        }
+    }
+
+    @Test
+    void tlsVerifiesTheCertificateAndTheHostName() throws Exception {
+        try (var tls = new TlsCheck(port())) {
+            tls.verify(new S3Sink(), address -> through("https://" + address));
         }
     }
 }

@@ -5,6 +5,7 @@ package io.mortise.connector.http.client;
 import io.mortise.connector.http.client.AddressGuard.DeniedAddressException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TrustedCertificates;
 import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -45,9 +46,12 @@ public final class Webhook implements AutoCloseable {
                         ? new Signature(settings.text("signing.secret"))
                         : null;
         this.timeout = Duration.ofMillis(settings.integer("timeout.ms"));
+        HttpClient.Builder builder = HttpClient.newBuilder();
+        if (TrustedCertificates.isSet(settings)) {
+            builder.sslContext(TrustedCertificates.context(settings));
+        }
         this.client =
-                HttpClient.newBuilder()
-                        .executor(context.plugin().scheduler()::execute)
+                builder.executor(context.plugin().scheduler()::execute)
                         .connectTimeout(timeout)
                         .followRedirects(HttpClient.Redirect.NEVER) // it could lead anywhere
                         .proxy(HttpClient.Builder.NO_PROXY) // it would look up names itself

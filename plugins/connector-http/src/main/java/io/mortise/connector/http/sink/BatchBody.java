@@ -3,6 +3,7 @@
 package io.mortise.connector.http.sink;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 
@@ -44,7 +46,9 @@ enum BatchBody {
         if (this == VALUE || value == null) {
             return true;
         }
-        try (JsonParser parser = JSON.createParser(value)) {
+        // Given bytes, the parser would also accept UTF-16 and byte order marks.
+        try (JsonParser parser =
+                JSON.createParser(UTF_8.newDecoder().decode(ByteBuffer.wrap(value)).toString())) {
             if (parser.nextToken() == null) {
                 return false;
             }

@@ -13,6 +13,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TrustedCertificates;
 
 import java.io.IOException;
 import java.net.URI;
@@ -56,6 +57,7 @@ public final class HttpSink implements SinkConnector {
                         .between(1, 600_000)
                         .orElse("30000")
                         .in(REQUEST),
+                TrustedCertificates.SETTING.in(CREDENTIALS),
                 Setting.text("authorization", "the header of that name, as in 'Bearer ...'")
                         .hidden()
                         .in(CREDENTIALS),
@@ -90,6 +92,8 @@ public final class HttpSink implements SinkConnector {
                         new SettingFault("header.*", "one cannot be sent: " + wrong.getMessage()));
             }
         }
+        faults.addAll(
+                TrustedCertificates.faults(settings, settings.text("url").matches("(?i)https:.*")));
         return faults;
     }
 

@@ -2,12 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.http.sink;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.mortise.connector.http.client.Answer;
 import io.mortise.connector.http.client.Webhook;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
@@ -36,6 +37,9 @@ final class HttpSinkTask implements SinkTask {
     /** The server asked to be left alone until then. */
     private long notBeforeMillis;
 
+    /** The number of records of the current batch that were delivered or rejected. */
+    private int completed;
+
     HttpSinkTask(TaskContext context) {
         this.context = context;
         this.clock = context.plugin().clock();
@@ -59,6 +63,15 @@ final class HttpSinkTask implements SinkTask {
 
     @Override
     public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
+        completed = 0;
+        try {
+            deliver(records, rejections);
+        } catch (RetriableException | InterruptedException e) {
+            throw completed == 0 ? e : new PartialWriteException(records.get(completed), e);
+        }
+    }
+
+    private void deliver(List<SinkRecord> records, Rejections rejections) throws Exception {
         List<SinkRecord> batch = new ArrayList<>();
         for (SinkRecord record : records) {
             boolean fits = body.takes(record.value());
@@ -105,7 +118,7 @@ final class HttpSinkTask implements SinkTask {
                     "no answer from " + context.settings().text("url") + ": " + lost, lost);
         }
         switch (answer.meaning()) {
-            case TAKEN -> {}
+            case TAKEN -> completed += records.size();
             case LATER -> {
                 notBeforeMillis = clock.wallMillis() + answer.waitMillis();
                 throw new RetriableException(answer.text(), null);
@@ -119,7 +132,13 @@ final class HttpSinkTask implements SinkTask {
                     send(records.subList(half, records.size()), rejections);
                 }
             }
-            case MISCONFIGURED -> throw new RefusedException(Reason.INVALID_CONFIG, answer.text());
+            case MISCONFIGURED -> {
+                if (completed > 0) {
+                    // Store the progress first. The next attempt fails at its first record.
+                    throw new RetriableException(answer.text(), null);
+                }
+                throw new RefusedException(Reason.INVALID_CONFIG, answer.text());
+            }
         }
     }
 
@@ -130,6 +149,7 @@ final class HttpSinkTask implements SinkTask {
             throw new RejectedRecordException(rejected);
         }
         rejections.add(List.of(rejected));
+        completed++;
     }
 
     /** Where the record is from; its key may hold what no header can. */
@@ -140,7 +160,8 @@ final class HttpSinkTask implements SinkTask {
         headers.put("mortise-offset", Long.toString(record.offset()));
         byte[] key = record.key();
         if (key != null) {
-            headers.put("mortise-key", URLEncoder.encode(new String(key, UTF_8), UTF_8));
+            // ISO 8859-1 maps each byte to one character, so binary keys are preserved.
+            headers.put("mortise-key", URLEncoder.encode(new String(key, ISO_8859_1), ISO_8859_1));
         }
         return headers;
     }

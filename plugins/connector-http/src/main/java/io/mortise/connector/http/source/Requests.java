@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.http.source;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
@@ -99,6 +100,13 @@ final class Requests {
             answer(exchange, 413, "a body has at most " + mostBytes + " bytes");
             return;
         }
+        String encoding = exchange.getRequestHeaders().getFirst("Content-Encoding");
+        if (encoding != null
+                && encoding.matches("(?i).*(gzip|deflate|compress|br|zstd|snappy).*")
+                && hasLines(exchange.getRequestHeaders())) {
+            answer(exchange, 415, "a compressed body cannot be split into lines");
+            return;
+        }
         List<byte[]> values = values(exchange.getRequestHeaders(), body);
         var posted = new Posted(values.size());
         byte[] key = key(exchange.getRequestHeaders());
@@ -130,19 +138,24 @@ final class Requests {
     private byte @Nullable [] key(Headers headers) {
         String key =
                 settings.has("key.header") ? headers.getFirst(settings.text("key.header")) : null;
-        return key == null ? null : key.getBytes(UTF_8);
+        // The server decodes headers as ISO 8859-1; this restores the bytes that were sent.
+        return key == null ? null : key.getBytes(ISO_8859_1);
+    }
+
+    private static boolean hasLines(Headers headers) {
+        String type = String.valueOf(headers.getFirst("Content-Type")).toLowerCase(Locale.ROOT);
+        return type.startsWith("application/x-ndjson") || type.startsWith("application/jsonl");
     }
 
     /** The body, or its lines if it says that they are JSON each. */
     private static List<byte[]> values(Headers headers, byte[] body) {
-        String type = String.valueOf(headers.getFirst("Content-Type")).toLowerCase(Locale.ROOT);
-        if (!type.startsWith("application/x-ndjson") && !type.startsWith("application/jsonl")) {
+        if (!hasLines(headers)) {
             return List.of(body);
         }
         List<byte[]> lines = new ArrayList<>();
-        for (String line : new String(body, UTF_8).split("\r?\n", -1)) {
+        for (String line : new String(body, ISO_8859_1).split("\r?\n", -1)) {
             if (!line.isBlank()) {
-                lines.add(line.getBytes(UTF_8));
+                lines.add(line.getBytes(ISO_8859_1));
             }
         }
         return lines;

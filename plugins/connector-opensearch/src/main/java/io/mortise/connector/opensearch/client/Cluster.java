@@ -13,6 +13,7 @@ import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.TrustedCertificates;
 
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -39,10 +40,11 @@ public final class Cluster implements AutoCloseable {
     private static final String USER = "connection.username";
     private static final String PASSWORD = "connection.password";
     private static final String API_KEY = "connection.api.key";
-    private static final String AUTHORITY = "connection.ca.certificate";
+
     private static final String GROUP = "Connection";
     private static final Duration CONNECT = Duration.ofSeconds(5);
     private static final Duration ANSWER = Duration.ofSeconds(60);
+    private static final int MIN_BYTES_PER_SECOND = 8 << 10;
     private static final int SHOWN = 500;
     private static final int MOST_ANSWER_BYTES = 32 << 20;
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -65,8 +67,8 @@ public final class Cluster implements AutoCloseable {
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
                         .connectTimeout(CONNECT);
-        if (settings.has(AUTHORITY)) {
-            builder.sslContext(Certificates.trusting(settings.text(AUTHORITY)));
+        if (TrustedCertificates.isSet(settings)) {
+            builder.sslContext(TrustedCertificates.context(settings));
         }
         http = builder.build();
     }
@@ -81,11 +83,7 @@ public final class Cluster implements AutoCloseable {
                 Setting.text(API_KEY, "An API key in place of user and password.")
                         .hidden()
                         .in(GROUP),
-                Setting.text(
-                                AUTHORITY,
-                                "The certificate, as PEM, of the authority that has signed the"
-                                        + " nodes', if the machine does not know it.")
-                        .in(GROUP));
+                TrustedCertificates.SETTING);
     }
 
     public static List<SettingFault> faults(Settings settings) {
@@ -104,13 +102,7 @@ public final class Cluster implements AutoCloseable {
                                         + " have settings of their own"));
             }
         }
-        if (settings.has(AUTHORITY)) {
-            try {
-                Certificates.trusting(settings.text(AUTHORITY));
-            } catch (RefusedException e) {
-                faults.add(new SettingFault(AUTHORITY, e.refusal().message()));
-            }
-        }
+        faults.addAll(TrustedCertificates.faults(settings, true));
         return faults;
     }
 
@@ -138,32 +130,34 @@ public final class Cluster implements AutoCloseable {
 
     /** Asks whether it is there. */
     public void test() throws RetriableException, InterruptedException {
-        ask("GET", "", BodyPublishers.noBody());
+        ask("GET", "", BodyPublishers.noBody(), ANSWER);
     }
 
     /** Writes the lines of actions. */
     public Answer bulk(List<byte[]> lines) throws RetriableException, InterruptedException {
+        long bytes = lines.stream().mapToLong(it -> it.length).sum();
         return ask(
                 "POST",
                 "_bulk?filter_path=items.*.status,items.*.error",
-                BodyPublishers.ofByteArrays(lines));
+                BodyPublishers.ofByteArrays(lines),
+                ANSWER.plusSeconds(bytes / MIN_BYTES_PER_SECOND));
     }
 
-    private Answer ask(String method, String path, BodyPublisher body)
+    private Answer ask(String method, String path, BodyPublisher body, Duration timeout)
             throws RetriableException, InterruptedException {
         IOException last = null;
         for (int i = 0; i < nodes.size(); i++) {
             URI uri = nodes.get(node).resolve(path);
             var request =
                     HttpRequest.newBuilder(uri)
-                            .timeout(ANSWER)
+                            .timeout(timeout)
                             .header("Content-Type", "application/x-ndjson")
                             .method(method, body);
             if (!authorization.isEmpty()) {
                 request.header("Authorization", authorization);
             }
             try {
-                return checked(exchange(request.build()));
+                return checked(exchange(request.build(), timeout));
             } catch (IOException e) {
                 last = e;
                 node = (node + 1) % nodes.size();
@@ -175,14 +169,14 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** The request's own time limit ends with the head of the answer. */
-    private HttpResponse<byte[]> exchange(HttpRequest request)
+    private HttpResponse<byte[]> exchange(HttpRequest request, Duration timeout)
             throws IOException, InterruptedException {
         var answer =
                 http.sendAsync(
                         request,
                         BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_ANSWER_BYTES));
         try {
-            return answer.get(ANSWER.toSeconds(), TimeUnit.SECONDS);
+            return answer.get(timeout.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof ProtocolException garbage) {
                 throw new IOException("what it sends is no valid HTTP", garbage);
@@ -191,7 +185,7 @@ public final class Cluster implements AutoCloseable {
                     ? lost
                     : new IOException(failed.getCause());
         } catch (TimeoutException late) {
-            throw new IOException("no whole answer within " + ANSWER.toSeconds() + " s", late);
+            throw new IOException("no whole answer within " + timeout.toSeconds() + " s", late);
         } finally {
             answer.cancel(true);
         }

@@ -29,7 +29,7 @@ public final class ActionMapper {
     private static final int MOST_ID_BYTES = 512;
 
     /** Of a dead letter: where it was before. */
-    private static final String FIRST_OFFSET = "__connect.errors.offset";
+    private static final String ORIGIN_PREFIX = "__connect.errors.";
 
     private final UnaryOperator<String> qualifiedTopic;
     private final IndexPattern index;
@@ -137,16 +137,31 @@ public final class ActionMapper {
                         + source.offset();
     }
 
-    /** Grows with each record of a key, which are all in one partition. */
-    private static long version(SinkRecord source) {
+    /** Returns a version that grows with each record of a partition. */
+    private long version(SinkRecord source) {
+        long offset = Long.parseLong(original(source, "offset", source.offset()));
+        // Connectors from release 0.4.0 have unqualified topics, and keep their plain versions.
+        if (!byKey || qualifiedTopic.apply(source.topic()).equals(source.topic())) {
+            return offset;
+        }
+        return Versions.of(
+                original(source, "topic", source.topic()),
+                Integer.parseInt(original(source, "partition", source.partition())),
+                offset);
+    }
+
+    /**
+     * Returns a part of a dead letter's original position, or {@code current} for other records.
+     */
+    private static String original(SinkRecord source, String part, Object current) {
         if (!source.origin().equals(source.topic())) {
             for (Header header : source.headers()) {
-                if (header.name().equals(FIRST_OFFSET)) {
-                    return Long.parseLong(new String(header.value(), UTF_8));
+                if (header.name().equals(ORIGIN_PREFIX + part)) {
+                    return new String(header.value(), UTF_8);
                 }
             }
         }
-        return source.offset();
+        return current.toString();
     }
 
     /** On one line, with all digits. */

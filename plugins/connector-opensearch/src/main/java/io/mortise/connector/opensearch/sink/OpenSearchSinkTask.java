@@ -86,8 +86,13 @@ final class OpenSearchSinkTask implements SinkTask {
                 left.add(i);
             }
         }
-        for (int attempt = 0; !left.isEmpty(); attempt++) {
+        int attempt = 0;
+        while (!left.isEmpty()) {
+            int before = left.size();
             left = send(actions, left);
+            // Only attempts without progress count, or a busy cluster would never get the last
+            // ones.
+            attempt = left.size() < before ? 0 : attempt + 1;
             if (!left.isEmpty()) {
                 if (attempt == ATTEMPTS) {
                     throw new RetriableException("the cluster takes no more now: " + busy, null);

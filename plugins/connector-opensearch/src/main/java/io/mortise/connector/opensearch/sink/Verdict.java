@@ -4,8 +4,12 @@ package io.mortise.connector.opensearch.sink;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.connector.opensearch.mapping.Versions;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What the cluster says of one document.
@@ -22,6 +26,21 @@ record Verdict(Kind kind, String why) {
     }
 
     private static final int CONFLICT = 409;
+    private static final Pattern VERSIONS =
+            Pattern.compile("current version \\[(\\d{1,18})] is higher .*provided \\[(\\d{1,18})]");
+
+    /** The types of errors that a document causes. All others describe the cluster's state. */
+    private static final Pattern DOCUMENT_ERROR =
+            Pattern.compile(
+                    "pars(e|ing)|mapp(er|ing)|x_content|illegal_argument|number_format|script"
+                            + "|fail_processor|invalid_index_name|max_bytes_length|class_cast"
+                            + "|action_request_validation|timestamp_error");
+
+    /** States of the cluster that are reported as an illegal argument. */
+    private static final Pattern CLUSTER_STATE =
+            Pattern.compile(
+                    "no write index is defined|pipeline with id .* does not exist"
+                            + "|Validation Failed: .*shards|only write ops with an op_type");
 
     /**
      * Of an item of the answer to a bulk request.
@@ -38,11 +57,18 @@ record Verdict(Kind kind, String why) {
             return new Verdict(Kind.BUSY, "others change the same document");
         }
         JsonNode error = result.path("error");
+        String reason = error.path("reason").asText();
+        if (status == CONFLICT && isFromOtherPartition(reason)) {
+            return new Verdict(
+                    Kind.UNFIT,
+                    "its document has a higher version from another partition or topic; set"
+                            + " write.method=upsert if keys move between partitions");
+        }
         if (status < 300 || status == CONFLICT || status == 404 && error.isMissingNode()) {
             return new Verdict(Kind.DONE, "");
         }
         String type = error.path("type").asText();
-        String why = status + " " + type + ": " + error.path("reason").asText();
+        String why = status + " " + type + ": " + reason;
         JsonNode cause = error.path("caused_by").path("reason");
         if (!cause.isMissingNode()) {
             why += ": " + cause.asText();
@@ -53,6 +79,15 @@ record Verdict(Kind kind, String why) {
         if (status == 401 || status == 403 || type.equals("index_not_found_exception")) {
             throw new RefusedException(Reason.INVALID_CONFIG, "the cluster refuses: " + why);
         }
-        return new Verdict(Kind.UNFIT, why);
+        boolean invalid =
+                DOCUMENT_ERROR.matcher(type).find() && !CLUSTER_STATE.matcher(reason).lookingAt();
+        return new Verdict(invalid ? Kind.UNFIT : Kind.BUSY, why);
+    }
+
+    private static boolean isFromOtherPartition(String conflict) {
+        Matcher versions = VERSIONS.matcher(conflict);
+        return versions.find()
+                && Versions.differInOrigin(
+                        Long.parseLong(versions.group(1)), Long.parseLong(versions.group(2)));
     }
 }

@@ -28,4 +28,23 @@ class VerdictTest {
         String item = "{\"" + action + "\": {\"status\": 409}}";
         assertThat(Verdict.of(new ObjectMapper().readTree(item)).kind()).isEqualTo(kind);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "index_closed_exception,closed,BUSY",
+        "validation_exception,too many shards,BUSY",
+        "unknown_exception,unknown,BUSY",
+        "illegal_argument_exception,no write index is defined for alias,BUSY",
+        "illegal_argument_exception,Document contains an immense term,UNFIT",
+        "document_parsing_exception,failed to parse,UNFIT"
+    })
+    void onlyErrorsOfTheDocumentRejectIt(String type, String reason, Verdict.Kind kind) {
+        var item = new ObjectMapper().createObjectNode();
+        item.putObject("index")
+                .put("status", 400)
+                .putObject("error")
+                .put("type", type)
+                .put("reason", reason);
+        assertThat(Verdict.of(item).kind()).isEqualTo(kind);
+    }
 }

@@ -27,6 +27,11 @@ import java.util.regex.Pattern;
 final class CheckedConnection extends Connection {
     private static final int LONGEST_LINE = 16 << 10;
     private static final int DEEPEST = 16;
+    private static final long MAX_REPLY_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+    /** The estimated memory of an element of an array, without its content. */
+    private static final int ELEMENT_BYTES = 32;
+
     private static final Pattern ERROR = Pattern.compile("[A-Z]{3,}( .*)?", Pattern.DOTALL);
     private static final Pattern STATUS = Pattern.compile("\\p{Print}+");
 
@@ -36,30 +41,35 @@ final class CheckedConnection extends Connection {
 
     @Override
     protected @Nullable Object protocolRead(RedisInputStream in, PushConsumerChain pushes) {
-        Object answer = read(in, 0);
+        Object answer = read(in, MAX_REPLY_BYTES);
         if (answer instanceof JedisDataException refused) {
             throw refused;
         }
         return answer;
     }
 
-    /** One answer, inside so many arrays; an error of Redis is returned, not thrown. */
-    static @Nullable Object read(RedisInputStream in, int depth) {
+    /** Reads one reply of limited size. An error of Redis is returned, not thrown. */
+    static @Nullable Object read(RedisInputStream in, long maxBytes) {
+        return read(in, 0, new Budget(maxBytes));
+    }
+
+    private static @Nullable Object read(RedisInputStream in, int depth, Budget budget) {
         return switch (in.readByte()) {
-            case '+' -> line(in, STATUS).getBytes(UTF_8);
-            case '-' -> new JedisDataException(line(in, ERROR));
+            case '+' -> budget.charge(line(in, STATUS)).getBytes(UTF_8);
+            case '-' -> new JedisDataException(budget.charge(line(in, ERROR)));
             case ':' -> number(in);
-            case '$' -> bulk(in, length(in));
-            case '*' -> array(in, length(in), depth);
+            case '$' -> bulk(in, length(in), budget);
+            case '*' -> array(in, length(in), depth, budget);
             default -> throw garbage();
         };
     }
 
     /** Memory grows with the bytes that come, not with the length that is announced. */
-    private static byte @Nullable [] bulk(RedisInputStream in, int length) {
+    private static byte @Nullable [] bulk(RedisInputStream in, int length, Budget budget) {
         if (length < 0) {
             return null;
         }
+        budget.charge(length);
         try {
             byte[] bytes = in.readNBytes(length);
             if (in.readByte() != '\r' || in.readByte() != '\n') {
@@ -72,13 +82,14 @@ final class CheckedConnection extends Connection {
     }
 
     private static @Nullable List<@Nullable Object> array(
-            RedisInputStream in, int length, int depth) {
+            RedisInputStream in, int length, int depth, Budget budget) {
         if (depth == DEEPEST) {
             throw garbage();
         }
         List<@Nullable Object> elements = new ArrayList<>();
         for (int i = 0; i < length; i++) {
-            elements.add(read(in, depth + 1));
+            budget.charge(ELEMENT_BYTES);
+            elements.add(read(in, depth + 1, budget));
         }
         return length < 0 ? null : elements;
     }
@@ -123,5 +134,27 @@ final class CheckedConnection extends Connection {
 
     private static JedisConnectionException garbage() {
         return new JedisConnectionException("the answer is not in the protocol of Redis");
+    }
+
+    /** The memory that one reply may use. */
+    private static final class Budget {
+        private final long maxBytes;
+        private long used;
+
+        Budget(long maxBytes) {
+            this.maxBytes = maxBytes;
+        }
+
+        void charge(int bytes) {
+            used += bytes;
+            if (used > maxBytes) {
+                throw new ReplyTooLargeException(maxBytes);
+            }
+        }
+
+        String charge(String line) {
+            charge(line.length());
+            return line;
+        }
     }
 }

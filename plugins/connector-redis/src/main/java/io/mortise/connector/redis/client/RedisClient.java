@@ -11,6 +11,7 @@ import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TrustedCertificates;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,8 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+
+import javax.net.ssl.SSLParameters;
 
 /** One connection. Commands are sent when an answer is asked for, many at once. */
 public final class RedisClient implements AutoCloseable {
@@ -45,6 +48,8 @@ public final class RedisClient implements AutoCloseable {
             "must be like redis://USER:PASSWORD@HOST:6379/0, or rediss:// for TLS";
     private static final int CONNECT_MILLIS = 5_000;
     private static final int ANSWER_MILLIS = 30_000;
+    private static final int MAX_POLL_MESSAGES = 10_000;
+    private static final int MAX_POLL_BYTES = 4 << 20;
 
     /** With which errors begin that pass. */
     private static final Set<String> PASSING =
@@ -62,6 +67,7 @@ public final class RedisClient implements AutoCloseable {
 
     private final Connection connection;
     private int unanswered;
+    private boolean awaitsPong;
 
     private RedisClient(Connection connection) {
         this.connection = connection;
@@ -69,9 +75,10 @@ public final class RedisClient implements AutoCloseable {
 
     /** Looks at the address without using it. */
     public static List<SettingFault> faults(Settings settings) {
-        return address(settings) == null
+        URI uri = address(settings);
+        return uri == null
                 ? List.of(new SettingFault(ADDRESS.name(), FORM))
-                : List.of();
+                : TrustedCertificates.faults(settings, JedisURIHelper.isRedisSSLScheme(uri));
     }
 
     private static @Nullable URI address(Settings settings) {
@@ -101,7 +108,7 @@ public final class RedisClient implements AutoCloseable {
                         .connectionTimeoutMillis(CONNECT_MILLIS)
                         .socketTimeoutMillis(ANSWER_MILLIS);
         if (JedisURIHelper.isRedisSSLScheme(uri)) {
-            config.sslOptions(SslOptions.defaults());
+            enableTls(config, context.settings());
         }
         int port = uri.getPort() < 0 ? 6379 : uri.getPort();
         try {
@@ -111,6 +118,19 @@ public final class RedisClient implements AutoCloseable {
                             config.build()));
         } catch (JedisException e) {
             throw translated("cannot connect to " + uri.getHost() + ":" + port, e);
+        }
+    }
+
+    @SuppressWarnings("deprecation") // SslOptions reads trusted certificates only from key stores
+    private static void enableTls(DefaultJedisClientConfig.Builder config, Settings settings) {
+        if (TrustedCertificates.isSet(settings)) {
+            var parameters = new SSLParameters();
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            config.ssl(true)
+                    .sslSocketFactory(TrustedCertificates.context(settings).getSocketFactory())
+                    .sslParameters(parameters);
+        } else {
+            config.sslOptions(SslOptions.defaults());
         }
     }
 
@@ -163,14 +183,23 @@ public final class RedisClient implements AutoCloseable {
     public List<List<?>> messages() throws RetriableException {
         try {
             List<List<?>> messages = new ArrayList<>();
-            connection.sendCommand(Command.PING);
-            while (true) {
+            if (!awaitsPong) {
+                connection.sendCommand(Command.PING);
+                awaitsPong = true;
+            }
+            long bytes = 0;
+            while (messages.size() < MAX_POLL_MESSAGES && bytes < MAX_POLL_BYTES) {
                 List<?> message = (List<?>) connection.getOne();
                 if (text(message.getFirst()).equals("pong")) {
-                    return messages;
+                    awaitsPong = false;
+                    break;
                 }
                 messages.add(message);
+                for (Object part : message) {
+                    bytes += part instanceof byte[] content ? content.length : 0;
+                }
             }
+            return messages;
         } catch (JedisException e) {
             throw translated("the subscription broke", e);
         }

@@ -41,6 +41,11 @@ public final class RecordMapper {
         return type.equals(SinkSettings.STRING) || type.equals(SinkSettings.CHANNEL) ? null : type;
     }
 
+    /** Returns true if writing all records again leads to the same data. */
+    public boolean isIdempotent() {
+        return type.equals(SinkSettings.HASH) || type.equals(SinkSettings.STRING);
+    }
+
     /** Never fails: what cannot be written says why. */
     public Write map(SinkRecord source) {
         try {
@@ -87,7 +92,7 @@ public final class RecordMapper {
         }
     }
 
-    private byte[][] entry(byte[] key, Value value) {
+    private byte[][] entry(byte[] key, Value value) throws UnfitRecordException {
         List<byte[]> arguments = new ArrayList<>();
         arguments.add(key);
         if (length > 0) {
@@ -99,12 +104,10 @@ public final class RecordMapper {
             arguments.add(bytes(WHOLE));
             arguments.add(value.bytes());
         } else {
-            object.properties()
-                    .forEach(
-                            field -> {
-                                arguments.add(bytes(field.getKey()));
-                                arguments.add(Value.bytes(field.getValue()));
-                            });
+            for (var field : object.properties()) {
+                arguments.add(Value.encode(field.getKey()));
+                arguments.add(Value.bytes(field.getValue()));
+            }
         }
         return arguments.toArray(byte[][]::new);
     }
@@ -127,16 +130,14 @@ public final class RecordMapper {
         }
         List<byte[]> set = new ArrayList<>(List.of(key));
         List<byte[]> gone = new ArrayList<>(List.of(key));
-        object.properties()
-                .forEach(
-                        field -> {
-                            if (field.getValue().isNull()) {
-                                gone.add(bytes(field.getKey()));
-                            } else {
-                                set.add(bytes(field.getKey()));
-                                set.add(Value.bytes(field.getValue()));
-                            }
-                        });
+        for (var field : object.properties()) {
+            if (field.getValue().isNull()) {
+                gone.add(Value.encode(field.getKey()));
+            } else {
+                set.add(Value.encode(field.getKey()));
+                set.add(Value.bytes(field.getValue()));
+            }
+        }
         if (gone.size() > 1) {
             steps.add(new Step(Command.HDEL, gone.toArray(byte[][]::new)));
         }

@@ -6,6 +6,7 @@ import io.mortise.connector.redis.client.RedisClient;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.TrustedCertificates;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ public final class SinkSettings {
     public static List<Setting> all() {
         return List.of(
                 RedisClient.ADDRESS,
+                TrustedCertificates.SETTING,
                 Setting.text(
                                 TYPE,
                                 "What records become: entries of a stream, a hash of fields, a"

@@ -49,7 +49,21 @@ final class Value {
     }
 
     /** Text as it is, everything else as JSON. */
-    static byte[] bytes(JsonNode value) {
-        return (value.isTextual() ? value.textValue() : value.toString()).getBytes(UTF_8);
+    static byte[] bytes(JsonNode value) throws UnfitRecordException {
+        return encode(value.isTextual() ? value.textValue() : value.toString());
+    }
+
+    /** Encodes text as UTF-8 without replacing any character. */
+    static byte[] encode(String text) throws UnfitRecordException {
+        int i = 0;
+        while (i < text.length()) {
+            int point = text.codePointAt(i);
+            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+                throw new UnfitRecordException(
+                        "it has an unpaired surrogate, which UTF-8 cannot encode");
+            }
+            i += Character.charCount(point);
+        }
+        return text.getBytes(UTF_8);
     }
 }

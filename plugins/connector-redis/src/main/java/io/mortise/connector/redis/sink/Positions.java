@@ -88,11 +88,22 @@ final class Positions {
         }
     }
 
+    /** Writes those of the positions that Redis no longer has. */
+    void restore(Map<SinkPartition, Long> next) throws RetriableException {
+        for (var entry : next.entrySet()) {
+            client.send(
+                    Command.HSETNX, offsets, bytes(name(entry.getKey())), bytes(entry.getValue()));
+        }
+        for (Object answer : client.answers()) {
+            RedisClient.checked(answer);
+        }
+    }
+
     private byte[] epoch(SinkPartition partition) {
         return bytes(PREFIX + "epoch:" + context.qualifiedName() + ":" + name(partition));
     }
 
-    private static String name(SinkPartition partition) {
+    static String name(SinkPartition partition) {
         return partition.topic() + "-" + partition.partition();
     }
 }

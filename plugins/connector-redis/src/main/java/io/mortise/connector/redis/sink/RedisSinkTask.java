@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Writes batches of records, each in one transaction with the positions behind it. */
 final class RedisSinkTask implements SinkTask {
@@ -37,6 +38,7 @@ final class RedisSinkTask implements SinkTask {
     private final boolean tolerant;
     private @Nullable RedisClient client;
     private @Nullable Positions positions;
+    private @Nullable EvictionGuard guard;
 
     RedisSinkTask(TaskContext context) {
         this.context = context;
@@ -56,7 +58,9 @@ final class RedisSinkTask implements SinkTask {
             client.send(Command.MULTI);
             kept.claim(partitions);
             if (execute(opened) != null) {
-                return kept.read();
+                Map<SinkPartition, Long> stored = kept.read();
+                guard = new EvictionGuard(context, opened, kept, partitions, stored);
+                return stored;
             }
         }
         throw contended();
@@ -76,6 +80,7 @@ final class RedisSinkTask implements SinkTask {
             writes.add(mapper.map(record));
             touched.put(new SinkPartition(record.topic(), record.partition()), 0L);
         }
+        guard().check(touched.keySet(), mapper.isIdempotent());
         boolean told = false;
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             kept.watch(touched.keySet());
@@ -86,6 +91,7 @@ final class RedisSinkTask implements SinkTask {
                 told = true;
             }
             if (batch.next.isEmpty() || write(open, kept, batch, rejections)) {
+                guard().stored(batch.next);
                 if (!tolerant && !batch.rejected.isEmpty()) {
                     throw new RejectedRecordException(batch.rejected.getFirst());
                 }
@@ -93,6 +99,22 @@ final class RedisSinkTask implements SinkTask {
             }
         }
         throw contended();
+    }
+
+    @Override
+    public @Nullable Map<SinkPartition, Long> flush() throws RetriableException {
+        guard().refreshIfDue();
+        return null;
+    }
+
+    @Override
+    public @Nullable Map<SinkPartition, Long> finish() throws RetriableException {
+        guard().refresh();
+        return null;
+    }
+
+    private EvictionGuard guard() {
+        return Objects.requireNonNull(guard, "the task is not started");
     }
 
     /** What is written together. */

@@ -8,6 +8,9 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 
 import io.mortise.connector.redis.client.RedisClient;
+import io.mortise.spi.record.Header;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,8 +31,9 @@ final class Entry {
      * writes it, else an object of texts.
      *
      * @param fields names and values in turns
+     * @param headers receives a header for each name or value that is encoded as base64
      */
-    static byte[] value(List<?> fields) {
+    static byte[] value(List<?> fields, List<Header> headers) {
         if (fields.size() == 2 && RedisClient.text(fields.getFirst()).equals("value")) {
             return (byte[]) fields.get(1);
         }
@@ -37,7 +41,19 @@ final class Entry {
         try (JsonGenerator out = JSON.createGenerator(bytes)) {
             out.writeStartObject();
             for (int i = 0; i < fields.size(); i += 2) {
-                out.writeStringField(text(fields.get(i)), text(fields.get(i + 1)));
+                byte[] rawName = (byte[]) fields.get(i);
+                byte[] rawValue = (byte[]) fields.get(i + 1);
+                String name = decode(rawName);
+                if (name == null) {
+                    name = Base64.getEncoder().encodeToString(rawName);
+                    headers.add(new Header("redis.base64.name", name.getBytes(UTF_8)));
+                }
+                String value = decode(rawValue);
+                if (value == null) {
+                    value = Base64.getEncoder().encodeToString(rawValue);
+                    headers.add(new Header("redis.base64.value", name.getBytes(UTF_8)));
+                }
+                out.writeStringField(name, value);
             }
             out.writeEndObject();
         } catch (IOException e) {
@@ -46,12 +62,12 @@ final class Entry {
         return bytes.toByteArray();
     }
 
-    /** What is no text is written as base64. */
-    private static String text(Object bytes) {
+    /** Returns null if the bytes are not UTF-8. */
+    private static @Nullable String decode(byte[] bytes) {
         try {
-            return UTF_8.newDecoder().decode(ByteBuffer.wrap((byte[]) bytes)).toString();
+            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         } catch (CharacterCodingException e) {
-            return Base64.getEncoder().encodeToString((byte[]) bytes);
+            return null;
         }
     }
 }

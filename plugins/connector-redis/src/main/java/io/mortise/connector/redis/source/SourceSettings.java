@@ -6,6 +6,7 @@ import io.mortise.connector.redis.client.RedisClient;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.TrustedCertificates;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ final class SourceSettings {
     static List<Setting> streams() {
         return List.of(
                 RedisClient.ADDRESS,
+                TrustedCertificates.SETTING,
                 Setting.list(STREAMS, "Keys of the streams to read.").need(),
                 Setting.text(
                         GROUP,
@@ -39,6 +41,7 @@ final class SourceSettings {
     static List<Setting> channels() {
         return List.of(
                 RedisClient.ADDRESS,
+                TrustedCertificates.SETTING,
                 Setting.list(
                                 CHANNELS,
                                 "Channels to subscribe to; * and ? in a name stand for other"

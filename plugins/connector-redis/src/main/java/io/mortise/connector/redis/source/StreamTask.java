@@ -6,6 +6,7 @@ import static io.mortise.connector.redis.client.RedisClient.bytes;
 import static io.mortise.connector.redis.client.RedisClient.text;
 
 import io.mortise.connector.redis.client.RedisClient;
+import io.mortise.connector.redis.client.ReplyTooLargeException;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
@@ -13,6 +14,7 @@ import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.record.Header;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,9 @@ final class StreamTask implements SourceTask {
     private final Map<String, String> untold = new LinkedHashMap<>();
 
     private @Nullable RedisClient client;
+
+    /** The number of entries to request; reduced after a reply that was too large. */
+    private int count = MOST_ENTRIES;
 
     StreamTask(TaskContext context) {
         this.context = context;
@@ -134,13 +139,23 @@ final class StreamTask implements SourceTask {
             String consumer = "mortise-" + context.connector();
             arguments.addAll(List.of(bytes("GROUP"), bytes(group), bytes(consumer)));
         }
-        arguments.addAll(List.of(bytes("COUNT"), bytes(MOST_ENTRIES)));
+        arguments.addAll(List.of(bytes("COUNT"), bytes(count)));
         arguments.addAll(List.of(bytes("BLOCK"), bytes(WAIT_MILLIS), bytes("STREAMS")));
         behind.keySet().forEach(name -> arguments.add(bytes(name)));
         behind.values().forEach(id -> arguments.add(bytes(id)));
-        return open.ask(
-                group.isEmpty() ? Command.XREAD : Command.XREADGROUP,
-                arguments.toArray(byte[][]::new));
+        try {
+            Object reply =
+                    open.ask(
+                            group.isEmpty() ? Command.XREAD : Command.XREADGROUP,
+                            arguments.toArray(byte[][]::new));
+            count = Math.min(MOST_ENTRIES, count + 1);
+            return reply;
+        } catch (RetriableException e) {
+            if (e.getCause() instanceof ReplyTooLargeException) {
+                count = Math.max(1, count / 4);
+            }
+            throw e;
+        }
     }
 
     private void add(RedisClient open, String stream, List<?> entry, List<SourceRecord> records)
@@ -156,14 +171,16 @@ final class StreamTask implements SourceTask {
             return;
         }
         untold.remove(stream);
+        List<Header> headers = new ArrayList<>();
+        byte[] value = Entry.value((List<?>) entry.get(1), headers);
         records.add(
                 new SourceRecord(
                         SourceSettings.topic(settings, stream),
                         -1,
                         -1,
                         bytes(stream), // which keeps its entries in order
-                        Entry.value((List<?>) entry.get(1)),
-                        List.of(),
+                        value,
+                        headers,
                         new SourcePosition(stream, id)));
     }
 

@@ -30,7 +30,15 @@ class CheckedConnectionTest {
         var in =
                 new RedisInputStream(
                         new ByteArrayInputStream(answer.repeat(20_000).getBytes(UTF_8)));
-        assertThatThrownBy(() -> CheckedConnection.read(in, 0))
+        assertThatThrownBy(() -> CheckedConnection.read(in, Long.MAX_VALUE))
                 .isInstanceOf(JedisConnectionException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$101\r\n", "*4\r\n:1\r\n:1\r\n:1\r\n:1\r\n"})
+    void theSizeOfAReplyIsLimited(String reply) {
+        var in = new RedisInputStream(new ByteArrayInputStream(reply.getBytes(UTF_8)));
+        assertThatThrownBy(() -> CheckedConnection.read(in, 100))
+                .isInstanceOf(ReplyTooLargeException.class);
     }
 }

@@ -11,6 +11,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.UnsupportedHeaders;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -55,6 +56,7 @@ final class AmqpSink implements SinkConnector {
                         .oneOf("retry", "reject", "drop")
                         .orElse("retry")
                         .in(GROUP));
+        settings.add(UnsupportedHeaders.SETTING.in(GROUP));
         return settings;
     }
 

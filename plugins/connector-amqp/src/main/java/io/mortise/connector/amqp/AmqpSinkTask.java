@@ -11,6 +11,7 @@ import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.UnsupportedHeaders;
 
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,7 @@ final class AmqpSinkTask implements SinkTask {
     private void add(SinkRecord record) throws Exception {
         Publication publication;
         try {
+            PropertyMapping.checkRepeats(record, UnsupportedHeaders.of(context.settings()));
             publication = new Publication(record, destination, connection().frameMax());
         } catch (IllegalArgumentException unfit) {
             publishWindow();

@@ -10,25 +10,19 @@ import com.rabbitmq.client.ConnectionFactory;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.TrustedCertificates;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Where RabbitMQ is and who logs in. The client's own parser of URIs is not used: it knows one node
@@ -36,7 +30,6 @@ import javax.net.ssl.TrustManagerFactory;
  */
 final class Endpoint {
     static final String URI = "connection.uri";
-    static final String AUTHORITY = "connection.ca.certificate";
 
     private static final String FORM =
             "must be amqp://USER:PASSWORD@HOST:PORT/VHOST or amqps://..., with @ / ? # % in names"
@@ -54,7 +47,7 @@ final class Endpoint {
     private final String password;
     private final String virtualHost;
     private final List<Address> nodes;
-    private final String authority;
+    private final Settings settings;
 
     /**
      * Reads the settings.
@@ -68,7 +61,7 @@ final class Endpoint {
         password = decode(parts.group("password"), ConnectionFactory.DEFAULT_PASS);
         virtualHost = decode(parts.group("host"), ConnectionFactory.DEFAULT_VHOST);
         nodes = Stream.of(parts.group("nodes").split(",", -1)).map(this::node).toList();
-        authority = settings.text(AUTHORITY);
+        this.settings = settings;
     }
 
     static List<Setting> settings() {
@@ -77,24 +70,14 @@ final class Endpoint {
                         .need()
                         .hidden()
                         .in("Connection"),
-                Setting.text(AUTHORITY, "The certificates to trust, as PEM; default: the JDK's.")
-                        .in("Connection"));
+                TrustedCertificates.SETTING);
     }
 
     static List<SettingFault> faults(Settings settings) {
         try {
-            var endpoint = new Endpoint(settings);
-            if (settings.has(AUTHORITY)) {
-                if (!endpoint.tls) {
-                    return List.of(new SettingFault(AUTHORITY, "needs a URI with amqps://"));
-                }
-                endpoint.trust();
-            }
-            return List.of();
+            return TrustedCertificates.faults(settings, new Endpoint(settings).tls);
         } catch (IllegalArgumentException malformed) {
             return List.of(new SettingFault(URI, FORM));
-        } catch (GeneralSecurityException | IOException malformed) {
-            return List.of(new SettingFault(AUTHORITY, "must be certificates as PEM"));
         }
     }
 
@@ -135,7 +118,7 @@ final class Endpoint {
     }
 
     /** With TLS, its connections check the certificate and the host's name in it. */
-    ConnectionFactory factory() throws GeneralSecurityException, IOException {
+    ConnectionFactory factory() throws GeneralSecurityException {
         var factory = new ConnectionFactory();
         factory.setUsername(user);
         factory.setPassword(password);
@@ -147,24 +130,12 @@ final class Endpoint {
         return factory;
     }
 
-    private SSLContext trust() throws GeneralSecurityException, IOException {
-        var managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        managers.init(authority.isEmpty() ? null : authorities());
+    private SSLContext trust() throws GeneralSecurityException {
+        if (TrustedCertificates.isSet(settings)) {
+            return TrustedCertificates.context(settings);
+        }
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, managers.getTrustManagers(), null);
+        context.init(null, null, null);
         return context;
-    }
-
-    private KeyStore authorities() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        var pem = new ByteArrayInputStream(authority.getBytes(UTF_8));
-        for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-            store.setCertificateEntry("authority-" + store.size(), each);
-        }
-        if (store.size() == 0) {
-            throw new CertificateException("no certificate");
-        }
-        return store;
     }
 }

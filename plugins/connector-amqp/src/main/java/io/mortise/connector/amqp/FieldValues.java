@@ -23,10 +23,9 @@ final class FieldValues {
 
     private FieldValues() {}
 
-    /** Strings and bytes as they are, tables and arrays as JSON, void empty, all else as text. */
-    static byte[] bytes(@Nullable Object value) {
+    /** Strings and bytes as they are, tables and arrays as JSON, all else as text. */
+    static byte[] bytes(Object value) {
         return switch (value) {
-            case null -> new byte[0];
             case byte[] bytes -> bytes;
             case LongString string -> string.getBytes();
             case Map<?, ?> table -> json(table).toString().getBytes(UTF_8);
@@ -54,6 +53,8 @@ final class FieldValues {
             case List<?> array ->
                     JSON.arrayNode().addAll(array.stream().map(FieldValues::json).toList());
             case byte[] bytes -> JSON.binaryNode(bytes);
+            case LongString string when Texts.decode(string.getBytes()) == null ->
+                    JSON.binaryNode(string.getBytes());
             case Boolean flag -> JSON.booleanNode(flag);
             case Number number -> JSON.pojoNode(number);
             default -> JSON.textNode(text(value));

@@ -4,7 +4,9 @@ package io.mortise.connector.amqp;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
 
+import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.connector.UnsupportedHeaders;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
 
@@ -15,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,7 +74,11 @@ final class PropertyMapping {
                     .forEach(
                             (name, value) ->
                                     headers.add(
-                                            new Header(escape(name), FieldValues.bytes(value))));
+                                            NullHeaders.of(
+                                                    escape(name),
+                                                    value == null
+                                                            ? null
+                                                            : FieldValues.bytes(value))));
         }
         return headers;
     }
@@ -96,14 +103,28 @@ final class PropertyMapping {
         if (record.timestampMillis() >= 0) {
             properties.timestamp(seconds(Instant.ofEpochMilli(record.timestampMillis())));
         }
-        Map<String, Object> table = new HashMap<>();
+        Map<String, @Nullable Object> table = new HashMap<>();
         for (Header header : record.headers()) {
             String text = Texts.decode(header.value());
-            if (text == null || !Texts.isShort(text) || !set(properties, header.name(), text)) {
+            if (NullHeaders.valueOf(header) == null) {
+                table.put(fieldName(header.name()), null);
+            } else if (text == null
+                    || !Texts.isShort(text)
+                    || !set(properties, header.name(), text)) {
                 table.put(fieldName(header.name()), text == null ? header.value() : text);
             }
         }
         return properties.headers(table.isEmpty() ? null : table).build();
+    }
+
+    /** Handles repeated header names, of which an AMQP table holds only the last. */
+    static void checkRepeats(SinkRecord record, UnsupportedHeaders unsupported) {
+        Set<String> names = new HashSet<>();
+        for (Header header : record.headers()) {
+            if (!names.add(header.name())) {
+                unsupported.handle(header.name(), "is repeated");
+            }
+        }
     }
 
     /** False if the header is no property, or has a value that the property cannot have. */

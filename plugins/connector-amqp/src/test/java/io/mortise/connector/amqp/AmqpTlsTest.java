@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.RabbitServer;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.TrustedCertificates;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.spi.testing.connector.SinkHarness;
 
@@ -24,7 +25,7 @@ class AmqpTlsTest {
     @TempDir private Path folder;
 
     private static void connect(String uri, String authority) throws Exception {
-        var settings = Map.of(Endpoint.URI, uri, Endpoint.AUTHORITY, authority);
+        var settings = Map.of(Endpoint.URI, uri, TrustedCertificates.SETTING.name(), authority);
         try (var harness = new SinkHarness(new AmqpSink(), "tls", settings, "t")) {
             harness.test();
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
+import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
@@ -14,6 +15,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -241,6 +243,7 @@ final class KafkaSinkTask implements SinkTask {
     private static boolean isRefusal(@Nullable Throwable failure) {
         return failure instanceof RecordTooLargeException
                 || failure instanceof InvalidTopicException
+                || failure instanceof InvalidTimestampException
                 || failure instanceof InvalidRecordException;
     }
 
@@ -253,7 +256,7 @@ final class KafkaSinkTask implements SinkTask {
                         record.key(),
                         record.value());
         for (Header header : record.headers()) {
-            outgoing.headers().add(header.name(), header.value());
+            outgoing.headers().add(header.name(), NullHeaders.valueOf(header));
         }
         return outgoing;
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafka;
 
+import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
@@ -206,13 +207,7 @@ final class KafkaSourceTask implements SourceTask {
 
     private SourceRecord incoming(ConsumerRecord<byte[], byte[]> record) {
         List<Header> headers = new ArrayList<>();
-        record.headers()
-                .forEach(
-                        it ->
-                                headers.add(
-                                        new Header(
-                                                it.key(),
-                                                it.value() == null ? new byte[0] : it.value())));
+        record.headers().forEach(it -> headers.add(NullHeaders.of(it.key(), it.value())));
         var from = new TopicPartition(record.topic(), record.partition());
         return new SourceRecord(
                 settings.text(KafkaSource.TOPIC).replace("${topic}", record.topic()),

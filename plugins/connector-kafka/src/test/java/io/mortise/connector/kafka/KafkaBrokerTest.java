@@ -7,11 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.connector.testing.ConnectorBroker;
 
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /** Two brokers, the second of which is nothing but a Kafka cluster to the first. */
 class KafkaBrokerTest {
@@ -50,10 +54,19 @@ class KafkaBrokerTest {
                          "source.topics.pattern": "copy[.].*"}
                         """
                                 .formatted(other.bootstrap()));
-                broker.produce("orders", "1", "tea");
+                var first = new ProducerRecord<>("orders", "1", "tea");
+                first.headers().add("h", null).add("h", new byte[0]);
+                try (var producer =
+                        new KafkaProducer<>(
+                                Map.<String, Object>of("bootstrap.servers", broker.bootstrap()),
+                                new StringSerializer(),
+                                new StringSerializer())) {
+                    producer.send(first).get();
+                }
                 broker.produce("orders", "2", null);
                 assertThat(read(other, "copy.orders", 2)).containsExactly("1=tea", "2=null");
-                read(broker, "back.copy.orders", 2);
+                assertThat(broker.read("back.copy.orders", 2).getFirst().headers())
+                        .containsExactlyElementsOf(first.headers());
             }
             other.produce("copy.orders", "3", "milk");
             try (var broker = ConnectorBroker.start(near, PLUGIN)) {

@@ -4,16 +4,24 @@ package io.mortise.connector.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.connector.testing.ApacheKafka;
+import io.mortise.connector.testing.AwkwardValues;
+import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.record.Header;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
 import io.mortise.spi.testing.connector.SinkHarness;
+import io.mortise.spi.testing.connector.SourceHarness;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -120,6 +128,56 @@ class KafkaSinkTest extends SinkConnectorTck {
             harness.append(0, 2, "c", value(2));
             run.finish();
             assertThat(run.rejected()).extracting(it -> it.source().offset()).containsExactly(1L);
+        }
+    }
+
+    @Test
+    void awkwardValuesArriveExactly() throws Exception {
+        try (Admin admin =
+                Admin.create(Map.<String, Object>of("bootstrap.servers", kafka.bootstrap()))) {
+            admin.createTopics(List.of(new NewTopic("values", 1, (short) 1))).all().get();
+        }
+        List<byte @Nullable []> bodies = new ArrayList<>(AwkwardValues.bodies(900_000));
+        bodies.add(null);
+        try (var sink =
+                        new SinkHarness(
+                                new KafkaSink(),
+                                "values-out",
+                                Map.of("bootstrap.servers", kafka.bootstrap()),
+                                "values");
+                var source =
+                        new SourceHarness(
+                                new KafkaSource(),
+                                "values-in",
+                                Map.of(
+                                        "bootstrap.servers",
+                                        kafka.bootstrap(),
+                                        KafkaSource.TOPICS,
+                                        "values"))) {
+            AwkwardValues.assertRoundTrip(
+                    sink,
+                    source,
+                    "values",
+                    bodies,
+                    new Header("text", AwkwardValues.TEXT.getBytes(UTF_8)),
+                    new Header("empty", new byte[0]),
+                    new Header("binary", new byte[] {-1, 0}),
+                    NullHeaders.of("null", null),
+                    new Header("twice", new byte[] {65}),
+                    new Header("twice", new byte[] {66}));
+        }
+    }
+
+    @Test
+    void aTimestampThatTheClusterRefusesRejectsTheRecord() throws Exception {
+        var settings = Map.of("bootstrap.servers", kafka.bootstrap(), "errors.tolerance", "all");
+        try (var harness = new SinkHarness(new KafkaSink(), "future", settings, "future");
+                var run = harness.task()) {
+            harness.append(
+                    new SinkRecord("future", "future", 0, 0, 1L << 50, null, value(0), List.of()));
+            harness.append(0, 1, null, value(1));
+            run.finish();
+            assertThat(run.rejected()).extracting(it -> it.source().offset()).containsExactly(0L);
         }
     }
 }

@@ -4,10 +4,12 @@ package io.mortise.connector.mqtt;
 
 import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.Setting;
+import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.UnsupportedHeaders;
 
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.eclipse.paho.mqttv5.common.MqttException;
@@ -35,7 +37,13 @@ final class MqttSink implements SinkConnector {
                         .oneOf("1", "2")
                         .orElse("1")
                         .in("Messages"));
+        settings.add(UnsupportedHeaders.SETTING.in("Messages"));
         return settings;
+    }
+
+    @Override
+    public List<SettingFault> validate(Settings settings) {
+        return Remote.faults(settings);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.UnsupportedHeaders;
 import io.mortise.spi.record.Header;
 
 import org.eclipse.paho.mqttv5.client.IMqttToken;
@@ -167,10 +168,16 @@ final class MqttSinkTask implements SinkTask {
                 || (record.key() != null && MqttStrings.decode(record.key()) == null)) {
             return "has a key of which no MQTT topic can be made";
         }
+        MqttMessage message;
+        try {
+            message = message(record);
+        } catch (IllegalArgumentException e) {
+            return e.getMessage();
+        }
         if (maxPacketBytes == Long.MAX_VALUE) {
             return null;
         }
-        MqttMessage message = message(record);
+
         var packet = new MqttPublish(topic, message, message.getProperties());
         long bytes = (long) packet.getHeader().length + message.getPayload().length + ALIAS_BYTES;
         return bytes > maxPacketBytes
@@ -195,7 +202,7 @@ final class MqttSinkTask implements SinkTask {
         if (settings.has(Remote.BRIDGE)) {
             headers.add(new Header(Remote.CARRIED, settings.text(Remote.BRIDGE).getBytes(UTF_8)));
         }
-        message.setProperties(PropertyMapping.properties(headers));
+        message.setProperties(PropertyMapping.properties(headers, UnsupportedHeaders.of(settings)));
         return message;
     }
 

@@ -4,6 +4,7 @@ package io.mortise.connector.mqtt;
 
 import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.Setting;
+import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceTask;
@@ -42,6 +43,11 @@ final class MqttSource implements SourceConnector {
                         .orElse("604800")
                         .in("Messages"));
         return settings;
+    }
+
+    @Override
+    public List<SettingFault> validate(Settings settings) {
+        return Remote.faults(settings);
     }
 
     @Override

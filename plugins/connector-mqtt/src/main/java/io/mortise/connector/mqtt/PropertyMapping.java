@@ -4,6 +4,7 @@ package io.mortise.connector.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.connector.UnsupportedHeaders;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
 
@@ -49,8 +50,12 @@ final class PropertyMapping {
         }
     }
 
-    /** Headers that MQTT cannot express are left out. */
-    static MqttProperties properties(List<Header> headers) {
+    /**
+     * Converts headers to properties.
+     *
+     * @throws IllegalArgumentException if the record must be rejected because of a header
+     */
+    static MqttProperties properties(List<Header> headers, UnsupportedHeaders unsupported) {
         var properties = new MqttProperties();
         List<UserProperty> user = new ArrayList<>();
         for (Header header : headers) {
@@ -60,9 +65,9 @@ final class PropertyMapping {
                     && properties.getCorrelationData() == null
                     && header.value().length <= MqttStrings.MAX_BYTES) {
                 properties.setCorrelationData(header.value());
-            } else if (text != null
-                    && MqttStrings.isText(name)
-                    && !setText(properties, name, text)) {
+            } else if (text == null || !MqttStrings.isText(name)) {
+                unsupported.handle(name, "is not valid MQTT text");
+            } else if (!setText(properties, name, text)) {
                 boolean escaped = name.startsWith(ESCAPE) && TAKEN.matcher(name).matches();
                 user.add(new UserProperty(escaped ? name.substring(ESCAPE.length()) : name, text));
             }

@@ -6,7 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Setting;
+import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.TrustedCertificates;
 
 import org.eclipse.paho.mqttv5.client.IMqttToken;
 import org.eclipse.paho.mqttv5.client.MqttAsyncClient;
@@ -39,6 +41,7 @@ final class Remote {
     static List<Setting> settings() {
         return List.of(
                 Setting.text("url", "tcp://HOST:1883 or ssl://HOST:8883").need().in("Connection"),
+                TrustedCertificates.SETTING,
                 Setting.text("username", "of the other broker").in("Connection"),
                 Setting.text("password", "of that user").hidden().in("Connection"),
                 Setting.text(
@@ -53,6 +56,10 @@ final class Remote {
                         .in("Messages"));
     }
 
+    static List<SettingFault> faults(Settings settings) {
+        return TrustedCertificates.faults(settings, settings.text("url").matches("(ssl|wss):.*"));
+    }
+
     /** Connects, and returns the properties of the CONNACK. */
     static MqttProperties connect(
             MqttAsyncClient client, Settings settings, MqttConnectionOptions options)
@@ -60,6 +67,9 @@ final class Remote {
         options.setConnectionTimeout(PATIENCE_SECONDS);
         options.setKeepAliveInterval(30);
         options.setAutomaticReconnect(false);
+        if (TrustedCertificates.isSet(settings)) {
+            options.setSocketFactory(TrustedCertificates.context(settings).getSocketFactory());
+        }
         if (settings.has("username")) {
             options.setUserName(settings.text("username"));
         }

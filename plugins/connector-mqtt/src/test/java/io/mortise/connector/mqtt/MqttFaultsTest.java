@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.connector.UnsupportedHeaders;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SourceHarness;
@@ -90,7 +91,8 @@ class MqttFaultsTest {
                                 new Header("reply-to", text),
                                 new Header("correlation-id", binary),
                                 new Header("count", binary),
-                                new Header("user.reply-to", text)));
+                                new Header("user.reply-to", text)),
+                        UnsupportedHeaders.DROP);
 
         assertThat(properties.getUserProperties())
                 .extracting(UserProperty::getKey)

@@ -52,6 +52,11 @@ final class Connection {
                                 "must be pulsar://HOST:PORT or pulsar+ssl://HOST:PORT"));
     }
 
+    /** Returns true if Pulsar does not store the topic's messages, which then have no ids. */
+    static boolean isNonPersistent(String topic) {
+        return topic.startsWith("non-persistent://");
+    }
+
     /** Connects with the first request only. */
     static PulsarClient open(Settings settings) throws RetriableException {
         ClientBuilder builder =

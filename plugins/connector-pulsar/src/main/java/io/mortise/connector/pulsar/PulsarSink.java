@@ -9,6 +9,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.UnsupportedHeaders;
 
 import org.apache.pulsar.client.api.PulsarClient;
 
@@ -42,6 +43,7 @@ final class PulsarSink implements SinkConnector {
                                         + " the namespace's policy): without it a failure may"
                                         + " bring records twice.")
                         .orElse("false"));
+        settings.add(UnsupportedHeaders.SETTING);
         return settings;
     }
 
@@ -63,6 +65,9 @@ final class PulsarSink implements SinkConnector {
 
     @Override
     public Guarantee guarantee(Settings settings) {
+        if (Connection.isNonPersistent(settings.text("pulsar.topic"))) {
+            return Guarantee.AT_MOST_ONCE;
+        }
         return settings.flag("deduplication") ? Guarantee.EXACTLY_ONCE : Guarantee.AT_LEAST_ONCE;
     }
 

@@ -10,6 +10,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.UnsupportedHeaders;
 import io.mortise.spi.record.Header;
 
 import org.apache.pulsar.client.api.MessageId;
@@ -107,13 +108,21 @@ final class PulsarSinkTask implements SinkTask {
     public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
         List<Sent> sent = new ArrayList<>(records.size());
         for (SinkRecord record : records) {
+            Map<String, String> properties;
+            try {
+                properties = properties(record);
+            } catch (IllegalArgumentException e) {
+                await(sent, rejections);
+                reject(record, String.valueOf(e.getMessage()), rejections);
+                continue;
+            }
             // One that may be too large travels alone: behind a later one it would count as a
             // repeat.
             boolean alone = size(record) > largestTakenBytes;
             if (alone) {
                 await(sent, rejections);
             }
-            sent.add(new Sent(record, send(record)));
+            sent.add(new Sent(record, send(record, properties)));
             if (alone) {
                 await(sent, rejections);
             }
@@ -126,13 +135,20 @@ final class PulsarSinkTask implements SinkTask {
             String why = each.refused();
             if (why == null) {
                 largestTakenBytes = Math.max(largestTakenBytes, size(each.record()));
-            } else if (settings.text("errors.tolerance").equals("all")) {
-                rejections.add(List.of(new RejectedRecord(each.record(), why)));
             } else {
-                throw new RejectedRecordException(new RejectedRecord(each.record(), why));
+                reject(each.record(), why, rejections);
             }
         }
         sent.clear();
+    }
+
+    private void reject(SinkRecord record, String why, Rejections rejections)
+            throws RejectedRecordException {
+        var rejected = new RejectedRecord(record, why);
+        if (!settings.text("errors.tolerance").equals("all")) {
+            throw new RejectedRecordException(rejected);
+        }
+        rejections.add(List.of(rejected));
     }
 
     private static long size(SinkRecord record) {
@@ -143,7 +159,7 @@ final class PulsarSinkTask implements SinkTask {
         return size + (record.value() == null ? 0 : record.value().length);
     }
 
-    private CompletableFuture<MessageId> send(SinkRecord record)
+    private CompletableFuture<MessageId> send(SinkRecord record, Map<String, String> properties)
             throws RetriableException, InterruptedException {
         TypedMessageBuilder<byte[]> message = producer(record).newMessage().value(record.value());
         if (names != null) {
@@ -161,13 +177,20 @@ final class PulsarSinkTask implements SinkTask {
                 message.key(text);
             }
         }
+        return message.properties(properties).sendAsync();
+    }
+
+    private Map<String, String> properties(SinkRecord record) {
+        Map<String, String> properties = new HashMap<>();
         for (Header header : record.headers()) {
             String text = text(header.value());
-            if (text != null) { // properties are text
-                message.property(header.name(), text);
+            if (text == null) {
+                UnsupportedHeaders.of(settings).handle(header.name(), "is not UTF-8");
+            } else if (properties.put(header.name(), text) != null) {
+                UnsupportedHeaders.of(settings).handle(header.name(), "is repeated");
             }
         }
-        return message.sendAsync();
+        return properties;
     }
 
     private static @Nullable String text(byte[] bytes) {

@@ -79,7 +79,9 @@ final class PulsarSource implements SourceConnector {
 
     @Override
     public Guarantee guarantee(Settings settings) {
-        return Guarantee.EXACTLY_ONCE;
+        return settings.list("pulsar.topics").stream().anyMatch(Connection::isNonPersistent)
+                ? Guarantee.AT_MOST_ONCE
+                : Guarantee.EXACTLY_ONCE;
     }
 
     @Override

@@ -145,7 +145,9 @@ final class PulsarSourceTask implements SourceTask {
         List<SourceRecord> records = new ArrayList<>(messages.size());
         for (Received each : messages) {
             MessageId before = done.get(each.partition());
-            if (before == null || before.compareTo(each.message().getMessageId()) < 0) {
+            if (Connection.isNonPersistent(each.partition())) {
+                records.add(record(each));
+            } else if (before == null || before.compareTo(each.message().getMessageId()) < 0) {
                 done.put(each.partition(), each.message().getMessageId());
                 records.add(record(each));
             }
@@ -166,7 +168,9 @@ final class PulsarSourceTask implements SourceTask {
                 message.hasKey() ? message.getKeyBytes() : null,
                 message.getValue(),
                 headers,
-                new SourcePosition(received.partition(), text(message.getMessageId())));
+                Connection.isNonPersistent(received.partition())
+                        ? null
+                        : new SourcePosition(received.partition(), text(message.getMessageId())));
     }
 
     /** {@code orders} of {@code persistent://public/default/orders-partition-2}. */

@@ -1,0 +1,105 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.pulsar;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.connector.testing.AwkwardValues;
+import io.mortise.connector.testing.SharedServer;
+import io.mortise.connector.testing.TlsCheck;
+import io.mortise.spi.connector.Guarantee;
+import io.mortise.spi.connector.Settings;
+import io.mortise.spi.record.Header;
+import io.mortise.spi.testing.connector.SinkHarness;
+import io.mortise.spi.testing.connector.SourceHarness;
+
+import org.apache.pulsar.client.api.PulsarClient;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Unusual values, non-persistent topics and TLS with a real Pulsar. */
+class PulsarValuesTest {
+    @RegisterExtension
+    static final SharedServer<PulsarServer> PULSAR =
+            new SharedServer<>(PulsarServer.class, PulsarServer::new);
+
+    private final String url = PULSAR.server().url();
+
+    @Test
+    void awkwardValuesArriveExactly() throws Exception {
+        List<byte @Nullable []> bodies = new ArrayList<>(AwkwardValues.bodies(1 << 20));
+        bodies.add(null);
+        try (var sink =
+                        new SinkHarness(
+                                new PulsarSink(),
+                                "values-out",
+                                Map.of("service.url", url),
+                                "values");
+                var source =
+                        new SourceHarness(
+                                new PulsarSource(),
+                                "values-in",
+                                Map.of("service.url", url, "pulsar.topics", "values"))) {
+            AwkwardValues.assertRoundTrip(
+                    sink,
+                    source,
+                    "values",
+                    bodies,
+                    new Header("text", AwkwardValues.TEXT.getBytes(UTF_8)),
+                    new Header("empty", new byte[0]));
+        }
+    }
+
+    @Test
+    void unsupportedHeadersAreRejectedOrDropped() throws Exception {
+        AwkwardValues.assertUnsupported(
+                new PulsarSink(),
+                Map.of("service.url", url),
+                new Header("binary", new byte[] {-1, 0}));
+        AwkwardValues.assertUnsupported(
+                new PulsarSink(),
+                Map.of("service.url", url),
+                new Header("twice", new byte[] {65}),
+                new Header("twice", new byte[] {66}));
+    }
+
+    @Test
+    void aNonPersistentTopicDeliversEveryMessage() throws Exception {
+        String topic = "non-persistent://public/default/live";
+        var settings = Map.of("service.url", url, "pulsar.topics", topic);
+        assertThat(new PulsarSource().guarantee(new Settings(settings)))
+                .isEqualTo(Guarantee.AT_MOST_ONCE);
+        try (var client = PulsarClient.builder().serviceUrl(url).build();
+                var source = new SourceHarness(new PulsarSource(), "live", settings);
+                var run = source.task()) {
+            run.start();
+            try (var producer = client.newProducer().topic(topic).create()) {
+                for (int i = 0; i < 50; i++) {
+                    producer.send(new byte[1]);
+                }
+            }
+            run.bring(records -> records.size() == 50);
+            assertThat(source.positions()).isEmpty();
+        }
+    }
+
+    @Tag("deep")
+    @Test
+    void tlsVerifiesTheCertificateAndTheHostName() throws Exception {
+        try (var tls = new TlsCheck(URI.create(url).getPort())) {
+            tls.verify(
+                    new PulsarSink(),
+                    address -> Map.of("service.url", "pulsar+ssl://" + address),
+                    Map.of("tls.trust.certs", tls.certificate().toString()));
+        }
+    }
+}

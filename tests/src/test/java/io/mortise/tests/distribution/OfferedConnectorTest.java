@@ -9,6 +9,7 @@ import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.MySqlServer;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.tests.process.BrokerProcess;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,11 +84,12 @@ class OfferedConnectorTest {
         }
     }
 
+    /** Needs a process of its own, because the driver is on the class path of the tests. */
     @Test
     void aMissingDriverIsReportedBeforeTheTopicExists() throws Exception {
-        try (var _ = start()) {
+        try (var broker = new BrokerProcess(data).start()) {
             assertThat(
-                            mortise(
+                            broker.command(
                                     "connector",
                                     "create",
                                     "orders",

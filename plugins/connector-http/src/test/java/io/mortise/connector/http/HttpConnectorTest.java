@@ -84,7 +84,7 @@ class HttpConnectorTest {
         assertThat(headers.getFirst("X-Shop")).isEqualTo("a b");
         assertThat(headers.getFirst("Mortise-Key")).isEqualTo("line+1%2F%E2%82%AC");
         String id = headers.getFirst("Webhook-Id");
-        assertThat(id).startsWith("hook-orders-").isEqualTo(headers.getFirst("Idempotency-Key"));
+        assertThat(id).startsWith("hook-orders@").isEqualTo(headers.getFirst("Idempotency-Key"));
         long seconds = Long.parseLong(headers.getFirst("Webhook-Timestamp"));
         assertThat(headers.getFirst("Webhook-Signature"))
                 .isEqualTo(

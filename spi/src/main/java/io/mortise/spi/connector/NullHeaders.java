@@ -22,6 +22,7 @@ public final class NullHeaders {
     }
 
     /** Returns the value of a header, or null if it was created with null. */
+    @SuppressWarnings("ReferenceEquality") // NULL is a sentinel
     public static byte @Nullable [] valueOf(Header header) {
         return header.value() == NULL ? null : header.value();
     }

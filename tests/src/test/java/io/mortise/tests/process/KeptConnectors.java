@@ -97,7 +97,7 @@ final class KeptConnectors implements KeptFeature {
         // inode is replaced here: the byte offset and the checksum remain those of the fixture.
         String stored =
                 admin.call("GET", SOURCE + "/positions").path("positions").path(FILE).asText();
-        assertThat(stored).matches("6 .+ crc32=\\p{XDigit}+");
+        assertThat(stored).matches("6 .+ crc32=\\p{XDigit}+( \\p{XDigit}+ \\d+)?");
         Object inode = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
         String moved = stored.replaceFirst(" .+ crc32=", " " + inode + " crc32=");
         admin.call("PATCH", SOURCE + "/positions", Map.of("positions", Map.of(FILE, moved)));

@@ -100,7 +100,15 @@ final class SinkAccounting implements StagedRejections {
             ArrayDeque<Range> ranges = buffered.get(reader.name());
             while (ranges != null && !ranges.isEmpty() && reader.isSafe(ranges.getFirst().start)) {
                 Range first = ranges.getFirst();
-                stored++;
+                // A task may also reject a record after the call that handed it over.
+                if (rejected.isEmpty()
+                        || !rejected.remove(
+                                new RecordId(
+                                        reader.name().topic(),
+                                        reader.name().partition(),
+                                        first.start))) {
+                    stored++;
+                }
                 first.start++;
                 if (first.start == first.end) {
                     ranges.removeFirst();

@@ -17,19 +17,9 @@ class KafkaTlsTest {
     void tlsVerifiesTheCertificateAndTheHostName() throws Exception {
         int port = FreePorts.next();
         int relayed = FreePorts.next();
-        int controller = FreePorts.next();
-        String configuration =
-                """
-                listeners=PLAINTEXT://127.0.0.1:%1$d,RELAYED://127.0.0.1:%2$d,CONTROLLER://127.0.0.1:%3$d
-                advertised.listeners=PLAINTEXT://127.0.0.1:%1$d,RELAYED://localhost:%4$d
-                listener.security.protocol.map=PLAINTEXT:PLAINTEXT,RELAYED:PLAINTEXT,CONTROLLER:PLAINTEXT
-                controller.quorum.voters=1@127.0.0.1:%3$d
-                """;
+
         try (var tls = new TlsCheck(relayed);
-                var _ =
-                        new ApacheKafka(
-                                port,
-                                configuration.formatted(port, relayed, controller, tls.port()))) {
+                var _ = new ApacheKafka(port, configuration(port, relayed, tls.port()))) {
             tls.verify(
                     new KafkaSink(),
                     address -> Map.of("bootstrap.servers", address, "security.protocol", "SSL"),
@@ -39,5 +29,16 @@ class KafkaTlsTest {
                             "ssl.truststore.location",
                             tls.certificate().toString()));
         }
+    }
+
+    /** Adds a listener that advertises the port of the relay. */
+    private static String configuration(int port, int relayed, int advertised) {
+        return """
+        listeners=PLAINTEXT://127.0.0.1:%1$d,RELAYED://127.0.0.1:%2$d,CONTROLLER://127.0.0.1:%3$d
+        advertised.listeners=PLAINTEXT://127.0.0.1:%1$d,RELAYED://localhost:%4$d
+        listener.security.protocol.map=PLAINTEXT:PLAINTEXT,RELAYED:PLAINTEXT,CONTROLLER:PLAINTEXT
+        controller.quorum.voters=1@127.0.0.1:%3$d
+        """
+                .formatted(port, relayed, FreePorts.next(), advertised);
     }
 }

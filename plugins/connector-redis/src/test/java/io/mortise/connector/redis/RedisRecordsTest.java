@@ -225,7 +225,7 @@ class RedisRecordsTest {
     void anUnpairedSurrogateIsRejected() throws Exception {
         assertThat(
                         carry(
-                                Map.of(),
+                                Map.of("redis.type", "hash"),
                                 "k",
                                 "{\"a\":\"\\ud83d\"}",
                                 "k",

@@ -69,8 +69,9 @@ public final class LineValues {
             for (String other : List.of("\t", ";", ",", "|")) {
                 if (line.contains(other)) {
                     throw new IllegalArgumentException(
-                            "it has only one column: set csv.separator to '%s', or csv.skip.rows if it is a title"
-                                    .formatted(other.replace("\t", "tab")));
+                            "it has only one column: set csv.separator to '"
+                                    + other.replace("\t", "tab")
+                                    + "', or csv.skip.rows if it is a title");
                 }
             }
         }

@@ -149,10 +149,9 @@ final class DebeziumTask implements SourceTask {
 
     @Override
     public void committed(List<SourceRecord> records) throws Exception {
-        for (SourceRecord record : records) {
-            SourcePosition position = record.position();
-            keep(position.partition(), OffsetText.parse(position.offset()));
-        }
+        Map<String, String> last = new HashMap<>();
+        records.forEach(it -> last.put(it.position().partition(), it.position().offset()));
+        last.forEach((partition, offset) -> keep(partition, OffsetText.parse(offset)));
         inside(
                 () -> {
                     task.commit();

@@ -15,7 +15,10 @@ public final class FloatingPoint {
 
     /** Returns true if the nearest double reads as the number again. */
     public static boolean fitsDouble(BigDecimal number) {
-        double nearest = number.doubleValue();
+        return fitsDouble(number, number.doubleValue());
+    }
+
+    static boolean fitsDouble(BigDecimal number, double nearest) {
         return Double.isFinite(nearest)
                 && ((number.precision() <= SAFE_DIGITS && Math.abs(nearest) >= Double.MIN_NORMAL)
                         || readsAs(number, nearest, Double.toString(nearest)));

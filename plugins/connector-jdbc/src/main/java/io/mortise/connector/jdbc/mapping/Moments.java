@@ -161,7 +161,11 @@ final class Moments {
                 blank
                         ? text.substring(0, DATE_LENGTH) + 'T' + text.substring(DATE_LENGTH + 1)
                         : text;
-        return READ.parseBest(iso, OffsetDateTime::from, LocalDateTime::from);
+        // parseBest would throw and catch an exception for each time without an offset.
+        TemporalAccessor parsed = READ.parse(iso);
+        return parsed.isSupported(ChronoField.OFFSET_SECONDS)
+                ? OffsetDateTime.from(parsed)
+                : LocalDateTime.from(parsed);
     }
 
     private LocalDateTime local(String text) {

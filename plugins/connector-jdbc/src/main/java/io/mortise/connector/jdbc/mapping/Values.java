@@ -56,7 +56,7 @@ final class Values {
             case INTEGER -> integer(column, value);
             case DECIMAL ->
                     isNoNumber(value) ? value.textValue() : exact(column, decimal(column, value));
-            case SINGLE, DOUBLE -> floating(column, value);
+            case SINGLE, DOUBLE -> floating(column, value, declared);
             case TEXT -> unicode(column, text(column, value));
             case BYTES -> bytes(column, value);
             case DATE, TIME, LOCAL_TIMESTAMP, TIMESTAMP -> moments.convert(column, value, declared);
@@ -238,7 +238,8 @@ final class Values {
     }
 
     /** Returns the nearest number, provided that it keeps all digits or rounding is allowed. */
-    private Double floating(Column column, JsonNode value) throws UnfitRecordException {
+    private Double floating(Column column, JsonNode value, FieldType.@Nullable Kind declared)
+            throws UnfitRecordException {
         if (isNoNumber(value)) {
             return Double.valueOf(value.textValue());
         }
@@ -247,10 +248,12 @@ final class Values {
         if (Double.isInfinite(nearest) || (nearest == 0 && number.signum() != 0)) {
             throw outside(column);
         }
-        if (!round
-                && !(column.kind() == Kind.SINGLE
+        boolean exact =
+                column.kind() == Kind.SINGLE
                         ? FloatingPoint.fitsFloat(number)
-                        : FloatingPoint.fitsDouble(number))) {
+                        : declared == FieldType.Kind.FLOAT64
+                                || FloatingPoint.fitsDouble(number, nearest);
+        if (!exact && !round) {
             throw new UnfitRecordException(
                     "column '"
                             + column.name()

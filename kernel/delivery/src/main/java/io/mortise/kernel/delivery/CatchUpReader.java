@@ -83,7 +83,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         this.taker = taker;
         this.feed = feed;
         this.cursor =
-                new LogCursor(feed.owner().reader(), feed.partition(), Visibility.COMMITTED, this);
+                new LogCursor(feed.owner(), feed.partition(), Visibility.COMMITTED, this);
         this.cuts = new CutWatch(feed.partition());
         this.order = order;
         this.qos0Next = qos0Next;
@@ -316,7 +316,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
             } while (order.walked(batches, end));
             postings().looked(looked);
             if (stopped) {
-                cursor.keepRest(batches, order.next(), feed.owner().services().readAhead());
+                cursor.keepRest(batches, order.next());
             }
         }
         // Who began in the middle of a transaction keeps its position when it finds the marker.

@@ -75,7 +75,7 @@ public final class Feed implements LogCursor.Reader {
         this.partition = partition;
         this.key = PartitionKey.of(partition);
         this.source = new BatchWalk.Source(partition);
-        this.cursor = new LogCursor(owner.reader(), partition, Visibility.COMMITTED, this);
+        this.cursor = new LogCursor(owner, partition, Visibility.COMMITTED, this);
         this.cuts = new CutWatch(partition);
         this.order = new CommitOrder(LogPosition.at(from));
         this.sequenced = from;
@@ -348,7 +348,7 @@ public final class Feed implements LogCursor.Reader {
                 reached = walk(batches, order.next());
             } while (order.walked(batches, reached));
             if (isStopped()) {
-                cursor.keepRest(batches, reached, owner.services().readAhead());
+                cursor.keepRest(batches, reached);
             } else {
                 skipDone(end);
             }

@@ -67,7 +67,8 @@ public final class LogCursor implements ReadCallback {
     /** Whether the batches that the reader got last had to be loaded. */
     private boolean cold;
 
-    private ReadAheadCache.@Nullable Entry readAhead;
+    private @Nullable ReadAheadCache cache;
+private ReadAheadCache.@Nullable Lease readAhead;
 
     /** Reads on the loop of {@code turn}. */
     public LogCursor(
@@ -79,7 +80,13 @@ public final class LogCursor implements ReadCallback {
         this(new LogReader(turn, scheduler, false), partition, sees, reader);
     }
 
-    LogCursor(LogReader log, Partition partition, Visibility sees, Reader reader) {
+    /** Creates a cursor that uses the {@link ReadAheadCache} if it reads committed records. */
+LogCursor(DeliveryLoop loop, Partition partition, Visibility sees, Reader reader) {
+this(loop.reader(), partition, sees, reader);
+this.cache = sees == Visibility.COMMITTED ? loop.services().readAhead() : null;
+}
+
+LogCursor(LogReader log, Partition partition, Visibility sees, Reader reader) {
         this.log = log;
         this.partition = partition;
         this.sees = sees;
@@ -112,8 +119,7 @@ public final class LogCursor implements ReadCallback {
     }
 
     /** Called by a reader that stops at {@code offset} in the batches it got last. */
-    void keepRest(FetchedBatches batches, long offset, ReadAheadCache cache) {
-        if (cold && !closed) {
+    void keepRest(FetchedBatches batches, long offset) { if (cache != null && cold && !closed) {
             cold = false;
             readAhead = cache.put(partition, batches, offset);
         }
@@ -121,7 +127,7 @@ public final class LogCursor implements ReadCallback {
 
     private void discardReadAhead() {
         if (readAhead != null) {
-            readAhead.discard();
+            readAhead.release();
             readAhead = null;
         }
     }
@@ -147,6 +153,10 @@ public final class LogCursor implements ReadCallback {
             discardReadAhead();
             cached = log.poll(partition, offset, maxBytes, sees);
         }
+if (cached == null && cache != null) {
+readAhead = cache.find(partition, offset);
+cached = readAhead == null ? null : readAhead.read(partition, offset);
+}
         if (cached == null) {
             reading = true;
             asked = offset;

@@ -67,7 +67,7 @@ public final class PickingReader implements LogCursor.Reader {
         this.owner = owner;
         this.picker = picker;
         this.source = new BatchWalk.Source(partition);
-        this.cursor = new LogCursor(owner.reader(), partition, sees, this);
+        this.cursor = new LogCursor(owner, partition, sees, this);
     }
 
     /** One past the last offset that can be wanted. */
@@ -145,7 +145,7 @@ public final class PickingReader implements LogCursor.Reader {
                 picker.gone(next, end); // compacted, or nobody can read it
             }
             if (refused) {
-                cursor.keepRest(batches, next, owner.services().readAhead());
+                cursor.keepRest(batches, next);
             }
             stepBytes = refused ? LogReader.STEP_BYTES : Math.min(2 * stepBytes, MOST_STEP_BYTES);
             return !refused;

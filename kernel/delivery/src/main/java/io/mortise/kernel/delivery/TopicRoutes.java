@@ -78,7 +78,7 @@ final class TopicRoutes implements Topics.TopicListener {
         if (topic != null && topic.internal()) {
             route.refused(PublishRules.internal(route.firstLevel));
         } else if (topic != null) {
-            ready(route, topic, false);
+            whenOpen(route, topic, false, who);
         } else if (PublishRules.collides(services.topics(), tenant, route.firstLevel)) {
             toCatchAll(route, who);
         } else {
@@ -89,13 +89,19 @@ final class TopicRoutes implements Topics.TopicListener {
     private void toCatchAll(TopicRoute route, Publishing who) {
         Topic topic = services.topics().find(tenant, TopicNames.CATCH_ALL);
         if (topic != null) {
-            ready(route, topic, true);
+            whenOpen(route, topic, true, who);
         } else {
             create(route, TopicNames.CATCH_ALL, true, who);
         }
     }
 
-    private void ready(TopicRoute route, Topic topic, boolean catchAll) {
+    /** A topic that another loop is creating can be found before its logs accept appends. */
+private void whenOpen(TopicRoute route, Topic topic, boolean catchAll, Publishing who) {
+if (topic.opened().toCompletableFuture().isDone()) { ready(route, topic, catchAll); }
+else { topic.opened().whenCompleteAsync((_, _) -> created(route, catchAll, who, topic, null), turn.loop()); }
+}
+
+private void ready(TopicRoute route, Topic topic, boolean catchAll) {
         PartitionWriter[] of = writers.get(topic.id());
         if (of == null || of.length != topic.partitionCount()) {
             of = new PartitionWriter[topic.partitionCount()];

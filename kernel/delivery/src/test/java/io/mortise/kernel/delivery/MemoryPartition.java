@@ -74,7 +74,7 @@ public final class MemoryPartition implements Partition {
     public Runnable appended = () -> {};
 
     /** Of all batches that were read, and as often as they were. */
-    long readBytes;
+    public long readBytes;
 
     public boolean full;
     public boolean cold;

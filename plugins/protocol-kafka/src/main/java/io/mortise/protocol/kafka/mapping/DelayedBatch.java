@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.kafka.mapping;
 
+import java.util.IntSummaryStatistics;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.HeldMessage;
@@ -37,12 +38,16 @@ public final class DelayedBatch {
     /** Each becomes objects on the heap, and may have taken next to no bytes on the wire. */
     private static final int MOST_RECORDS_AND_HEADERS = 500_000;
 
-    private final Topic topic;
+    /** Kafka's Java producer does not split records of fewer bytes off a large one. */
+private static final int MIN_SPLIT_BYTES = 128;
+
+private final Topic topic;
     private final int partition;
     private final long producerId;
     private final short producerEpoch;
     private final boolean transactional;
     private final ByteBuffer rest;
+private final boolean inseparable;
     private final List<HeldMessage> delayed;
     private final HeldMessages.@Nullable Once once;
 
@@ -51,7 +56,8 @@ public final class DelayedBatch {
             int partition,
             RecordBatch batch,
             ByteBuffer rest,
-            List<HeldMessage> delayed) {
+            List<HeldMessage> delayed, boolean inseparable) {
+this.inseparable = inseparable;
         this.topic = topic;
         this.partition = partition;
         this.producerId = batch.producerId();
@@ -90,7 +96,9 @@ public final class DelayedBatch {
         }
         List<Record> prompt = new ArrayList<>();
         List<HeldMessage> delayed = new ArrayList<>();
-        for (Record record : batch) {
+        var sizes = new IntSummaryStatistics();
+for (Record record : batch) {
+sizes.accept(record.sizeInBytes());
             long due = DelayHeaders.dueMillis(record.headers(), topicDelay, nowMillis);
             if (due == DelayHeaders.AT_ONCE) {
                 prompt.add(record);
@@ -102,8 +110,11 @@ public final class DelayedBatch {
             return null;
         }
         ByteBuffer rest = prompt.isEmpty() ? emptied(batch, nowMillis) : with(batch, prompt);
-        return new DelayedBatch(topic, partition, batch, rest, delayed);
-    }
+        boolean inseparable = sizes.getCount() > 1 && sizes.getSum() - sizes.getMax() < MIN_SPLIT_BYTES;
+return new DelayedBatch(topic, partition, batch, rest, delayed, inseparable); }
+
+/** Returns true if a producer would answer MESSAGE_TOO_LARGE by sending the same batch again. */
+public boolean isInseparable() { return inseparable; }
 
     /** Without its delay: whoever copies the record elsewhere would have it wait again. */
     private static HeldMessage message(Record record, long dueMillis) {

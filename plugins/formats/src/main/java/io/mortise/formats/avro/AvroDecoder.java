@@ -14,6 +14,7 @@ import org.apache.avro.Schema;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import java.util.List;
 
@@ -170,7 +171,11 @@ final class AvroDecoder {
     }
 
     private String text() {
-        return new String(bytes(length()), UTF_8);
+        try {
+            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes(length()))).toString();
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("a string is not valid UTF-8", e);
+        }
     }
 
     private byte[] bytes(int length) {

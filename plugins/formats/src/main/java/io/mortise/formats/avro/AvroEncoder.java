@@ -58,7 +58,7 @@ final class AvroEncoder {
             }
             case STRING -> {
                 require(value.isTextual(), path, value, "a text");
-                sized(value.textValue().getBytes(UTF_8), out);
+                text(value.textValue(), path, out);
             }
             case BYTES -> sized(binary(schema, value, path), out);
             case FIXED -> {
@@ -89,7 +89,7 @@ final class AvroEncoder {
                 require(value.isObject(), path, value, "an object");
                 count(value.size(), out);
                 for (Map.Entry<String, JsonNode> entry : value.properties()) {
-                    sized(entry.getKey().getBytes(UTF_8), out);
+                    text(entry.getKey(), path, out);
                     write(schema.getValueType(), entry.getValue(), below(path, entry), out);
                 }
                 end(out);
@@ -211,6 +211,13 @@ final class AvroEncoder {
 
     private static void end(ByteArrayOutputStream out) {
         out.write(0);
+    }
+
+    private static void text(String text, String path, ByteArrayOutputStream out) {
+        if (!Json.isUnicode(text)) {
+            throw unfit(path, Json.NODES.textNode(text), "valid Unicode");
+        }
+        sized(text.getBytes(UTF_8), out);
     }
 
     private static void sized(byte[] bytes, ByteArrayOutputStream out) {

@@ -56,7 +56,8 @@ final class LogicalTypes {
         long nanos = Math.floorMod(number, perSecond) * (NANOS / perSecond);
         long seconds = Math.floorDiv(number, perSecond);
         if (name.startsWith("time-")) {
-            return Json.NODES.textNode(LocalTime.ofNanoOfDay(seconds * NANOS + nanos).toString());
+            return Json.NODES.textNode(
+                    LocalTime.ofSecondOfDay(seconds).plusNanos(nanos).toString());
         }
         Instant instant = Instant.ofEpochSecond(seconds, nanos);
         return Json.NODES.textNode(
@@ -131,7 +132,8 @@ final class LogicalTypes {
             throw AvroEncoder.unfit(path, value, "a number");
         }
         BigDecimal plain = number.stripTrailingZeros();
-        int digits = plain.precision() - plain.scale() + decimal.getScale();
+        int digits =
+                plain.signum() == 0 ? 0 : plain.precision() - plain.scale() + decimal.getScale();
         if (plain.scale() > decimal.getScale() || digits > decimal.getPrecision()) {
             throw AvroEncoder.unfit(
                     path,

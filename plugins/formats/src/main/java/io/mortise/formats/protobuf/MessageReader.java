@@ -15,6 +15,7 @@ import io.mortise.formats.wire.Json;
 import java.math.BigInteger;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Messages as JSON, with the names that the .proto file has and all numbers as numbers. Fields that
@@ -43,8 +44,8 @@ final class MessageReader {
             FieldDescriptor of = field.getMessageType().findFieldByNumber(2);
             for (Object entry : (List<?>) value) {
                 Message pair = (Message) entry;
-                Object key = pair.getField(field.getMessageType().findFieldByNumber(1));
-                map.set(String.valueOf(key), one(of, pair.getField(of)));
+                FieldDescriptor key = field.getMessageType().findFieldByNumber(1);
+                map.set(one(key, pair.getField(key)).asText(), one(of, pair.getField(of)));
             }
             return map;
         }
@@ -82,5 +83,24 @@ final class MessageReader {
             case Double number when Double.isFinite(number) -> Json.NODES.numberNode(number);
             default -> Json.NODES.textNode(value.toString()); // NaN and Infinity
         };
+    }
+
+    /** Rejects a message with fields that its descriptor lacks, at any depth. */
+    static void requireKnownFields(Object value) {
+        if (value instanceof List<?> items) {
+            items.forEach(MessageReader::requireKnownFields);
+        } else if (value instanceof Message message) {
+            Set<Integer> unknown = message.getUnknownFields().asMap().keySet();
+            if (!unknown.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "the fields "
+                                + unknown
+                                + " do not match "
+                                + message.getDescriptorForType().getFullName()
+                                + "; update the descriptors, or set the format's unknown.fields to"
+                                + " ignore");
+            }
+            message.getAllFields().values().forEach(MessageReader::requireKnownFields);
+        }
     }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.Map;
 
 /** JSON as messages; what they cannot hold without loss is refused. */
@@ -38,6 +39,7 @@ final class MessageWriter {
             throw unfit(path, json, "an object");
         }
         DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
+        Map<Object, String> given = new HashMap<>();
         for (Map.Entry<String, JsonNode> entry : json.properties()) {
             String name = path.isEmpty() ? entry.getKey() : path + "." + entry.getKey();
             FieldDescriptor field = find(type, entry.getKey());
@@ -49,6 +51,16 @@ final class MessageWriter {
                                 + "; the transform ReplaceField can leave it out");
             }
             if (!entry.getValue().isNull() || WellKnownTypes.takesNull(field)) {
+                String other =
+                        given.put(
+                                field.getContainingOneof() == null
+                                        ? field
+                                        : field.getContainingOneof(),
+                                name);
+                if (other != null) {
+                    throw new IllegalArgumentException(
+                            "the message can hold only one of " + other + " and " + name);
+                }
                 put(message, field, entry.getValue(), name);
             }
         }
@@ -123,6 +135,9 @@ final class MessageWriter {
                 if (!json.isTextual()) {
                     throw unfit(path, json, "a text");
                 }
+                if (!Json.isUnicode(json.textValue())) {
+                    throw unfit(path, json, "valid Unicode");
+                }
                 yield json.textValue();
             }
             case BYTES -> bytes(json, path);
@@ -160,8 +175,9 @@ final class MessageWriter {
 
     private static void exact(
             JsonNode json, boolean finite, String written, String path, String type) {
-        if (json.isNumber()
-                && !(finite && new BigDecimal(written).compareTo(json.decimalValue()) == 0)) {
+        if (finite
+                ? new BigDecimal(written).compareTo(Json.decimal(json)) != 0
+                : !written.equals(json.textValue())) {
             throw unfit(path, json, "a number that a " + type + " can hold");
         }
     }

@@ -45,6 +45,11 @@ public final class ProtobufFormat implements RecordFormat {
                                         + " base64; ${file:orders.b64} takes it from a file")
                         .need(),
                 Setting.text("message", "type of the records, with its package").need(),
+                Setting.text(
+                                "unknown.fields",
+                                "what a sink does with fields that the descriptors lack")
+                        .oneOf("reject", "ignore")
+                        .orElse("reject"),
                 RegistryPrefix.setting());
     }
 
@@ -52,6 +57,7 @@ public final class ProtobufFormat implements RecordFormat {
     public Converter converter(Settings settings) {
         Descriptor type = find(settings.text("descriptors"), settings.text("message"));
         RegistryPrefix prefix = RegistryPrefix.of(settings);
+        boolean ignoresUnknown = settings.text("unknown.fields").equals("ignore");
         return new Converter() {
             @Override
             public byte[] toJson(byte[] bytes) {
@@ -62,7 +68,11 @@ public final class ProtobufFormat implements RecordFormat {
                 try {
                     byte[] message = new byte[value.remaining()];
                     value.get(message);
-                    return Json.write(MessageReader.read(DynamicMessage.parseFrom(type, message)));
+                    DynamicMessage parsed = DynamicMessage.parseFrom(type, message);
+                    if (!ignoresUnknown) {
+                        MessageReader.requireKnownFields(parsed);
+                    }
+                    return Json.write(MessageReader.read(parsed));
                 } catch (InvalidProtocolBufferException e) {
                     throw new IllegalArgumentException(
                             "it is no "
@@ -141,7 +151,10 @@ public final class ProtobufFormat implements RecordFormat {
                         .map(it -> link(it, files, linked))
                         .toArray(FileDescriptor[]::new);
         try {
-            FileDescriptor made = FileDescriptor.buildFrom(file, imports);
+            // Without this option, proto2 replaces invalid UTF-8.
+            FileDescriptorProto.Builder strict = file.toBuilder();
+            strict.getOptionsBuilder().setJavaStringCheckUtf8(true);
+            FileDescriptor made = FileDescriptor.buildFrom(strict.build(), imports);
             linked.put(name, made);
             return made;
         } catch (DescriptorValidationException e) {

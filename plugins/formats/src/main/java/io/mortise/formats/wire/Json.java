@@ -70,4 +70,10 @@ public final class Json {
         }
         throw new NumberFormatException("more than " + MOST_DIGITS + " digits");
     }
+
+    /** Returns true if a text has no unpaired surrogate, which UTF-8 cannot encode. */
+    public static boolean isUnicode(String text) {
+        return text.codePoints()
+                .noneMatch(it -> it >= Character.MIN_SURROGATE && it <= Character.MAX_SURROGATE);
+    }
 }

@@ -135,6 +135,12 @@ export async function connector() {
   await fill({ "roll.bytes": "16MB" }, main);
   await press("Test connection");
   await see("it reaches the other system");
+  await press("Trial run");
+  await press("Preview", dialog);
+  await see("numbers-0 offset 119", dialog);
+  await see("no preview of its own", dialog);
+  await accessible();
+  await closeDialog();
   await press("Create");
   await told("Created connector archive");
   await see("running", main.getByRole("group", { name: "Tasks" }));
@@ -149,6 +155,11 @@ export async function connector() {
     await press(action);
     await told(outcome);
   }
+  await press("Trial run");
+  await fill({ "Sample value": "<b>21.5</b>" });
+  await press("Preview", dialog);
+  assert.equal(await dialog.locator(".payload").textContent(), "<b>21.5</b>");
+  await closeDialog();
   await follow("Positions");
   await press("Change numbers-0");
   await fill({ "numbers-0": "100" });

@@ -9,13 +9,14 @@ import type { ConnectorRow } from "../api/types";
 import { go, href, route } from "../route";
 import { useStore } from "../store";
 import { words } from "../text/format";
-import { useSubmit } from "../ui/dialogs";
+import { openDialog, useSubmit } from "../ui/dialogs";
 import { Input, type Pair, Pairs, useForm } from "../ui/fields";
 import { Await, Badge, Card, Note, Page, Problem } from "../ui/layout";
 import { inUse, type Schema, SchemaFields } from "../ui/SchemaFields";
 import { Table } from "../ui/tables";
 import { Text } from "../ui/Text";
 import { toast } from "../ui/toasts";
+import { ConnectorTrial } from "./ConnectorTrial";
 
 interface Kind {
   plugin: string;
@@ -130,6 +131,10 @@ function Form({ kind, schema, existing }: { kind: Kind; schema: Schema; existing
     if (!ok) throw new Error(message);
     setReached(true);
   };
+  const trial = async () => {
+    await validate();
+    openDialog(<ConnectorTrial address="/connectors/try" definition={definition} />);
+  };
   const create = async () => {
     await validate();
     await change("POST", "/connectors", definition);
@@ -202,6 +207,15 @@ function Form({ kind, schema, existing }: { kind: Kind; schema: Schema; existing
             onClick={(event) => event.currentTarget.form!.reportValidity() && submit(test)(event)}
           >
             Test connection
+          </button>
+        )}
+        {!existing && kind.direction === "sink" && (
+          <button
+            type="button"
+            aria-disabled={busy}
+            onClick={(event) => event.currentTarget.form!.reportValidity() && submit(trial)(event)}
+          >
+            Trial run
           </button>
         )}
       </div>

@@ -17,6 +17,7 @@ import { Text, TextOr } from "../ui/Text";
 import { attempt } from "../ui/toasts";
 import { detailRows } from "./Clients";
 import { ConnectorForm } from "./ConnectorForm";
+import { ConnectorTrial } from "./ConnectorTrial";
 
 const lagOf = (status: TaskStatus) => count(status.lag.reduce((sum, it) => sum + it.lag, 0));
 
@@ -147,6 +148,7 @@ function Actions({ connector: { name, paused, settings } }: Props) {
         <button onClick={post("replay", "Dead letters are tried again")}>Replay dead letters</button>
       )}
       <button onClick={() => attempt(test, "It reaches the other system")}>Test connection</button>
+      <button onClick={() => openDialog(<ConnectorTrial address={path`/connectors/${name}/try`} />)}>Trial run</button>
       <button onClick={post("restart", `Restarted ${name}`)}>Restart</button>
       <button onClick={paused ? post("resume", `Resumed ${name}`) : post("pause", `Paused ${name}`)}>
         {paused ? "Resume" : "Pause"}

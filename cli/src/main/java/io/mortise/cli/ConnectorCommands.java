@@ -28,6 +28,7 @@ import java.util.concurrent.locks.LockSupport;
             ConnectorCommands.List.class,
             ConnectorTrials.Validate.class,
             ConnectorTrials.Test.class,
+            ConnectorTrials.Try.class,
             ConnectorCommands.Create.class,
             ConnectorCommands.Update.class,
             ConnectorCommands.Status.class,

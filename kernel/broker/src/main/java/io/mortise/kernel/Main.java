@@ -10,6 +10,7 @@ import io.mortise.kernel.config.ConfigException;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
+import io.mortise.kernel.runtime.CarrierWatchdog;
 import io.mortise.kernel.runtime.GcWatchdog;
 import io.mortise.kernel.runtime.JvmMemory;
 import io.mortise.kernel.runtime.PlainFailure;
@@ -196,6 +197,7 @@ public final class Main {
             return 0;
         }
         GcWatchdog.start();
+        CarrierWatchdog.start();
         builder.usualPorts().heap(JvmMemory.HEAP);
         UsersFile users = conf(directories).users();
         if (users != null) {

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.connector;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
+
+import java.util.List;
 
 /** Carries records of topics to another system. */
 @ConsumerType
@@ -49,6 +52,17 @@ public interface SinkConnector extends Connector {
     /** Returns how the sink receives the empty message that clears a retained MQTT message. */
     default RetainedClear retainedClear(Settings settings) {
         return RetainedClear.DELIVER;
+    }
+
+    /**
+     * Shows what a task would write. May block and read from the other system, but must not change
+     * anything there or disturb running tasks.
+     *
+     * @return one preview for each record, in the same order, or null if the sink has no preview
+     */
+    default @Nullable List<RecordPreview> preview(TaskContext context, List<SinkRecord> records)
+            throws Exception {
+        return null;
     }
 
     /** The ways to handle the empty message that clears a retained MQTT message. */

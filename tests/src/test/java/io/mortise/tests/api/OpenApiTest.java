@@ -189,6 +189,7 @@ class OpenApiTest {
                 "{'name': 'c', 'plugin': 'sink', 'topics': ['a'], 'settings': {'tasks.max': 1}}";
         api.post("/connectors/validate", body.replace(": 1", ": 'none'"));
         api.post("/connectors/test", body);
+        api.post("/connectors/try", body);
         api.post("/connectors", body);
         api.await("/connectors/c", it -> !it.at("/status/lag").isEmpty());
         api.call(
@@ -197,7 +198,7 @@ class OpenApiTest {
                 "/connectors/c",
                 "{'settings': {'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name':"
                         + " 'rejected'}}");
-        for (String action : List.of("test", "restart", "tasks/0/restart", "pause")) {
+        for (String action : List.of("test", "try", "restart", "tasks/0/restart", "pause")) {
             api.post("/connectors/c/" + action, "");
         }
         api.await("/connectors/c", it -> it.at("/status/state").asText().equals("PAUSED"));
@@ -241,7 +242,7 @@ class OpenApiTest {
     }
 
     /** Without its class, which a plan does not need. */
-    private static TestBundle sink(String version) {
+    static TestBundle sink(String version) {
         return TestBundle.of("sink")
                 .version(version)
                 .kind("connector", "io.mortise.spi.connector.ConnectorProvider")

@@ -68,6 +68,7 @@ record Room(String folder, String root, List<String> mayUse) {
                                 "io.micrometer.",
                                 "io.prometheus.",
                                 "com.sun.management.", // docs/adr/0050-process-figures.md
+                                "jdk.management.", // ADR 73
                                 "net.jpountz.",
                                 "com.github.luben.zstd.",
                                 "org.roaringbitmap.",

@@ -161,6 +161,21 @@ class AdminAccessTest {
     }
 
     @Test
+    void aTrialRunNeedsTheRightToReadTheTopics() throws Exception {
+        String carrier = user("carrier", "carrier");
+        String body =
+                "{'name': 'tried', 'plugin': 'connector-jdbc', 'topics': ['office'], 'settings':"
+                        + " {'connection.url': 'jdbc:postgresql://127.0.0.1:1/x', 'pk.fields':"
+                        + " 'id'}%s}";
+        assertThat(call(403, carrier, "POST", "/connectors/try", body.formatted("")))
+                .contains("read the topic");
+        call(200, owner, "POST", "/connectors", body.formatted(", 'paused': true"));
+        assertThat(call(403, carrier, "POST", "/connectors/tried/try", ""))
+                .contains("read the topic");
+        call(200, owner, "DELETE", "/connectors/tried", "");
+    }
+
+    @Test
     void aConnectorOfManyTopicsIsNoWayAroundARuleThatDenies() throws Exception {
         call(200, owner, "PUT", "/users/wide", "{'password': 'wide'}");
         allow("wide", "connector", "*", "all");

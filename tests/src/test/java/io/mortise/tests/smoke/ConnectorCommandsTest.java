@@ -121,4 +121,20 @@ final class ConnectorCommandsTest {
         assertThat(connector("positions", "c")).contains("does not know its positions yet");
         connector("delete", "c");
     }
+
+    @Test
+    void tryASample() {
+        String command =
+                "try --plugin connector-jdbc --topics a --set pk.fields=id --set topics.filter=a/b"
+                        + " --set "
+                        + URL;
+        assertThat(connector((command + " --sample {} --sample-topic a/c").split(" ", -1)))
+                .isEqualTo(
+                        "sample: skip\n"
+                                + "  'a/c' does not match topics.filter\n"
+                                + "nothing was written\n");
+        assertThat(connector((command + " --limit 0").split(" ", -1))).contains("from 1 to 100");
+        assertThat(connector("try", "absent")).contains("there is no connector 'absent'");
+        assertThat(connector("try", "absent", "--retain")).contains("missing: --sample");
+    }
 }

@@ -274,6 +274,16 @@ public final class AdminCall {
             return node.has(name);
         }
 
+        /** Returns a nested object, which may have these members and no others. */
+        Body object(String name, String... members) {
+            if (!(node.get(name) instanceof ObjectNode object)) {
+                throw invalid("'" + name + "' must be an object");
+            }
+            Body body = new Body(object);
+            body.refuseOthersThan(List.of(members));
+            return body;
+        }
+
         /** The objects of a list, each of which may have these members and no others. */
         public List<Body> objects(String name, String... members) {
             List<Body> objects = new ArrayList<>();

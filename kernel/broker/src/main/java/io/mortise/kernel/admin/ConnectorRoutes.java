@@ -2,12 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorStatus;
+import io.mortise.kernel.connector.SampleRecord;
+import io.mortise.kernel.connector.SinkTrial;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.SettingFault;
+import io.mortise.spi.record.Header;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
@@ -17,13 +22,17 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** {@code /connectors}. Secrets go in and never come out. */
 public final class ConnectorRoutes {
     /** A connector without a list of topics may reach every one. */
     private static final String ALL_TOPICS = "*";
 
+    private static final int DEFAULT_TRIAL_RECORDS = 5;
+
     private final ConnectorRuntime connectors;
+    private final ConnectorRequestLimit requests = new ConnectorRequestLimit();
 
     private ConnectorRoutes(ConnectorRuntime connectors) {
         this.connectors = connectors;
@@ -33,26 +42,58 @@ public final class ConnectorRoutes {
     public static void add(AdminRouter router, ConnectorRuntime connectors) {
         ConnectorRoutes routes = new ConnectorRoutes(connectors);
         router.route("GET", "/connectors", Right.JUDGED_BY_HANDLER, routes::list);
-        router.route("POST", "/connectors", Right.JUDGED_BY_HANDLER, routes::create);
-        router.route("POST", "/connectors/validate", Right.JUDGED_BY_HANDLER, routes::validate);
-        router.route("POST", "/connectors/test", Right.JUDGED_BY_HANDLER, routes::test);
+        router.route(
+                "POST", "/connectors", Right.JUDGED_BY_HANDLER, routes.defining(routes::create));
+        router.route(
+                "POST",
+                "/connectors/validate",
+                Right.JUDGED_BY_HANDLER,
+                routes.defining(routes::validate));
+        router.route(
+                "POST",
+                "/connectors/test",
+                Right.JUDGED_BY_HANDLER,
+                routes.defining(routes::tested));
+        router.route("POST", "/connectors/try", Right.JUDGED_BY_HANDLER, routes::tryNew);
         Right describe = Right.to(Operation.DESCRIBE, ResourceType.CONNECTOR);
         Right alter = Right.to(Operation.ALTER, ResourceType.CONNECTOR);
         Right delete = Right.to(Operation.DELETE, ResourceType.CONNECTOR);
         String one = "/connectors/{name}";
         router.route("GET", one, describe, call -> routes.row(call.variable("name")));
-        router.route("PATCH", one, alter, routes::update);
+        router.route("PATCH", one, alter, routes.limited(routes::update));
         router.route("DELETE", one, delete, routes::remove);
-        router.route("POST", one + "/pause", alter, call -> routes.pause(call, true));
-        router.route("POST", one + "/resume", alter, call -> routes.pause(call, false));
-        router.route("POST", one + "/restart", alter, routes::restart);
-        router.route("POST", one + "/tasks/{task}/restart", alter, routes::restartTask);
+        router.route(
+                "POST", one + "/pause", alter, routes.limited(call -> routes.pause(call, true)));
+        router.route(
+                "POST", one + "/resume", alter, routes.limited(call -> routes.pause(call, false)));
+        router.route("POST", one + "/restart", alter, routes.limited(routes::restart));
+        router.route(
+                "POST", one + "/tasks/{task}/restart", alter, routes.limited(routes::restartTask));
         router.route("POST", one + "/replay", alter, routes::replay);
-        router.route("POST", one + "/test", alter, routes::testExisting);
+        router.route("POST", one + "/test", alter, routes.limited(routes::testExisting));
+        router.route("POST", one + "/try", alter, routes::tryExisting);
         String positions = one + "/positions";
-        router.route("GET", positions, describe, call -> routes.positions(call.variable("name")));
-        router.route("PATCH", positions, alter, routes::move);
-        router.route("DELETE", positions, alter, routes::reset);
+        router.route(
+                "GET",
+                positions,
+                describe,
+                routes.limited(call -> routes.positions(call.variable("name"))));
+        router.route("PATCH", positions, alter, routes.limited(routes::move));
+        router.route("DELETE", positions, alter, routes.limited(routes::reset));
+    }
+
+    /** Limits a handler that waits for the connector named in the path. */
+    private AdminHandler limited(Function<AdminCall, Object> handler) {
+        return call -> requests.run(call.variable("name"), () -> handler.apply(call));
+    }
+
+    /** Limits a handler that waits for the connector defined in the body. */
+    private AdminHandler defining(Function<ConnectorDefinition, Object> handler) {
+        return call -> {
+            ConnectorDefinition definition =
+                    defined(call, call.body("name", "plugin", "topics", "settings", "paused"));
+            return requests.run(definition.name(), () -> handler.apply(definition));
+        };
     }
 
     private Object list(AdminCall call) {
@@ -89,15 +130,13 @@ public final class ConnectorRoutes {
         }
     }
 
-    private Object create(AdminCall call) {
-        ConnectorDefinition definition = defined(call);
+    private Object create(ConnectorDefinition definition) {
         connectors.create(definition).toCompletableFuture().join();
         return row(definition);
     }
 
     /** What a body asks for, if its caller may create that. */
-    private ConnectorDefinition defined(AdminCall call) {
-        AdminCall.Body body = call.body("name", "plugin", "topics", "settings", "paused");
+    private ConnectorDefinition defined(AdminCall call, AdminCall.Body body) {
         String name = body.text("name");
         if (!name.matches("[a-zA-Z0-9._-]{1,100}")) {
             throw AdminCall.invalid(
@@ -116,13 +155,9 @@ public final class ConnectorRoutes {
         return definition;
     }
 
-    private Object validate(AdminCall call) {
-        List<SettingFault> faults = connectors.catalog().faults(defined(call));
+    private Object validate(ConnectorDefinition definition) {
+        List<SettingFault> faults = connectors.catalog().faults(definition);
         return Map.of("valid", faults.isEmpty(), "errors", faults);
-    }
-
-    private Object test(AdminCall call) {
-        return tested(defined(call));
     }
 
     private Object testExisting(AdminCall call) {
@@ -136,6 +171,42 @@ public final class ConnectorRoutes {
         } catch (RefusedException refused) {
             return Map.of("ok", false, "message", refused.refusal().message());
         }
+    }
+
+    private Object tryNew(AdminCall call) {
+        AdminCall.Body body = call.body("name", "plugin", "topics", "settings", "sample", "limit");
+        return trial(defined(call, body), body);
+    }
+
+    private Object tryExisting(AdminCall call) {
+        ConnectorDefinition definition = existing(call.variable("name"));
+        judgeTopics(call, definition);
+        return trial(definition, call.optionalBody("sample", "limit"));
+    }
+
+    private Object trial(ConnectorDefinition definition, AdminCall.Body body) {
+        int limit = body.integer("limit", DEFAULT_TRIAL_RECORDS);
+        if (limit < 1 || limit > SinkTrial.MAX_RECORDS) {
+            throw AdminCall.invalid("'limit' must be from 1 to " + SinkTrial.MAX_RECORDS);
+        }
+        if (body.has("sample") && body.has("limit")) {
+            throw AdminCall.invalid("give either 'sample' or 'limit'");
+        }
+        return connectors.trial(definition, body.has("sample") ? sample(body) : null, limit);
+    }
+
+    private static SampleRecord sample(AdminCall.Body body) {
+        AdminCall.Body sample = body.object("sample", "topic", "key", "value", "headers", "retain");
+        List<Header> headers =
+                sample.objects("headers", "name", "value").stream()
+                        .map(it -> new Header(it.text("name"), it.text("value").getBytes(UTF_8)))
+                        .toList();
+        return new SampleRecord(
+                sample.optional("topic"),
+                sample.optional("key"),
+                sample.optional("value"),
+                headers,
+                sample.flag("retain"));
     }
 
     private Object update(AdminCall call) {

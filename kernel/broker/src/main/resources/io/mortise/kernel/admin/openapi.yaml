@@ -948,6 +948,32 @@ paths:
         '200': {$ref: '#/components/responses/ConnectorTest'}
         default: {$ref: '#/components/responses/Refused'}
 
+  /connectors/try:
+    post:
+      operationId: tryNewConnector
+      tags: [connectors]
+      summary: Show what a sink would write, and create nothing
+      description: Needs `create` on the connector and `read` on its topics.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name, plugin]
+              properties:
+                name: {type: string, pattern: '^[a-zA-Z0-9._-]{1,100}$'}
+                plugin: {type: string}
+                topics: {type: array, items: {type: string}}
+                settings: {$ref: '#/components/schemas/Settings'}
+                sample: {$ref: '#/components/schemas/SampleRecord'}
+                limit: {type: integer, minimum: 1, maximum: 100, description: 'Without a sample: the number of stored records, 5 by default'}
+              additionalProperties: false
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTrial'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
   /connectors/{name}:
     parameters: [{$ref: '#/components/parameters/name'}]
     get:
@@ -1047,6 +1073,26 @@ paths:
       description: Needs `alter` on the connector.
       responses:
         '200': {$ref: '#/components/responses/ConnectorTest'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /connectors/{name}/try:
+    parameters: [{$ref: '#/components/parameters/name'}]
+    post:
+      operationId: tryConnector
+      tags: [connectors]
+      summary: Show what a sink would write
+      description: Needs `alter` on the connector and `read` on its topics.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                sample: {$ref: '#/components/schemas/SampleRecord'}
+                limit: {type: integer, minimum: 1, maximum: 100, description: 'Without a sample: the number of stored records, 5 by default'}
+              additionalProperties: false
+      responses:
+        '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTrial'}}}}
         default: {$ref: '#/components/responses/Refused'}
 
   /connectors/{name}/positions:
@@ -2106,6 +2152,35 @@ components:
         paused: {type: boolean}
       additionalProperties: false
     ConnectorTest: {type: object, required: [ok, message], properties: {ok: {type: boolean}, message: {type: string, description: Why not}}}
+    SampleRecord:
+      type: object
+      properties:
+        topic: {type: string, description: A topic or a whole MQTT topic; by default the sink's first topic}
+        key: {type: string}
+        value: {type: string, description: Absent for a tombstone}
+        headers:
+          type: array
+          items: {type: object, required: [name, value], properties: {name: {type: string}, value: {type: string}}, additionalProperties: false}
+        retain: {type: boolean}
+      additionalProperties: false
+    ConnectorTrial:
+      type: object
+      required: [notes, records]
+      properties:
+        notes: {type: array, items: {type: string}}
+        records:
+          type: array
+          items:
+            type: object
+            required: [topic, partition, offset, action, target, content, note]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              offset: {type: integer, format: int64}
+              action: {type: string, description: 'The operation of the sink, `reject`, `skip`, or `receive` if the sink has no preview'}
+              target: {type: string}
+              content: {type: string}
+              note: {type: string}
     ConnectorPositions: {type: object, required: [positions], properties: {positions: {$ref: '#/components/schemas/Texts'}}}
     ConnectorType:
       type: object

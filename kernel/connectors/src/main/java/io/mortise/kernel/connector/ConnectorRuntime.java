@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -42,6 +43,10 @@ import java.util.function.Function;
  * tasks runs one at a time, aside.
  */
 public final class ConnectorRuntime implements AutoCloseable {
+    /** Limits the heap that trial runs use for decoded records. */
+    private static final int MAX_TRIALS = 4;
+
+    private final Semaphore trials = new Semaphore(MAX_TRIALS);
     private final Metadata metadata;
     private final ConnectorServices services;
     private final DefinitionCheck checks;
@@ -378,6 +383,32 @@ public final class ConnectorRuntime implements AutoCloseable {
                     group.connector().test(new HostedTaskContext(group, 0, 0, ""));
                     return true;
                 });
+    }
+
+    /**
+     * Shows what a sink would write for a sample or, without one, for its latest stored records.
+     * Blocks.
+     *
+     * @param definition need not be stored
+     */
+    public SinkTrial.Result trial(
+            ConnectorDefinition definition, @Nullable SampleRecord sample, int limit) {
+        if (!trials.tryAcquire()) {
+            throw new RefusedException(Reason.BUSY, MAX_TRIALS + " trial runs are in progress");
+        }
+        try {
+            check(definition);
+            try (TaskGroup group =
+                    group(definition, plugins.require(definition.plugin()), () -> {})) {
+                var trial =
+                        new SinkTrial(
+                                group,
+                                identity.idFor(definition.name()).toCompletableFuture().join());
+                return sample == null ? trial.ofLatest(limit) : trial.ofSample(sample);
+            }
+        } finally {
+            trials.release();
+        }
     }
 
     /**

@@ -6,6 +6,7 @@ import io.mortise.kernel.connector.convert.Conversion;
 import io.mortise.kernel.connector.convert.Formats;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.settings.Redaction;
+import io.mortise.kernel.connector.transform.MqttFields;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Reason;
@@ -95,6 +96,9 @@ final class DefinitionCheck {
         faults.addAll(DeadLetters.faults(definition));
         if (connector instanceof SinkConnector) {
             faults.addAll(SinkTopics.faults(definition, checked.broker()));
+            faults.addAll(SinkSelection.faults(definition.topics(), checked.broker()));
+        } else if (MqttFields.isUsedBy(checked.broker())) {
+            faults.add(new SettingFault("transforms", MqttFields.TYPE + " is only for sinks"));
         }
         for (String topic : definition.topics()) {
             boolean legal =
@@ -115,7 +119,7 @@ final class DefinitionCheck {
                 + "' in topics is no topic, whose name is 1 to "
                 + TopicNames.MAX_LENGTH
                 + " of [a-zA-Z0-9._-]; of an MQTT topic it is the first level; several are a list,"
-                + " or separated by commas";
+                + " or separated by commas. A sink selects further levels with topics.filter";
     }
 
     private static RefusedException refused(

@@ -33,11 +33,12 @@ final class HostedTaskContext implements TaskContext {
     /** Notes the ids of the topics that the task reads from now on. */
     void reads(List<SinkReader> readers) {
         qualifiedTopics.clear();
-        for (SinkReader reader : readers) {
-            Topic topic = reader.partition().topic();
-            qualifiedTopics.put(
-                    topic.name(), topic.name() + "@" + BrokerIdentity.shorten(topic.id()));
-        }
+        readers.forEach(reader -> qualify(reader.partition().topic()));
+    }
+
+    /** Notes the id of one topic. */
+    void qualify(Topic topic) {
+        qualifiedTopics.put(topic.name(), topic.name() + "@" + BrokerIdentity.shorten(topic.id()));
     }
 
     @Override

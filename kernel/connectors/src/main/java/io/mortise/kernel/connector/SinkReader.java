@@ -12,7 +12,6 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.RetriableException;
-import io.mortise.spi.connector.SinkConnector.RetainedClear;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.record.Header;
@@ -34,6 +33,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Reads one partition for a sink, decoded. What one read brings beyond a full batch waits for the
@@ -52,7 +52,7 @@ final class SinkReader {
             new Decompressor(ByteBufAllocator.DEFAULT, MAX_DECOMPRESSED_BYTES);
     private final @Nullable DeadLetters letters;
     private final SinkPartition name;
-    private final RetainedClear retainedClear;
+    private final @Nullable SinkSelection selection;
 
     /** Read, and not in a batch yet; from {@link #taken} on. */
     private final List<SinkRecord> waiting = new ArrayList<>();
@@ -81,7 +81,7 @@ final class SinkReader {
             Scheduler scheduler,
             LogPosition position,
             @Nullable DeadLetters letters) {
-        this(partition, byOffset, scheduler, position, letters, RetainedClear.DELIVER, FETCH_BYTES);
+        this(partition, byOffset, scheduler, position, letters, null, FETCH_BYTES);
     }
 
     SinkReader(
@@ -90,9 +90,9 @@ final class SinkReader {
             Scheduler scheduler,
             LogPosition position,
             @Nullable DeadLetters letters,
-            RetainedClear retainedClear,
+            @Nullable SinkSelection selection,
             int fetchBytes) {
-        this.retainedClear = retainedClear;
+        this.selection = selection;
         this.partition = partition;
         this.log =
                 new BlockingMessages(
@@ -277,17 +277,16 @@ final class SinkReader {
     }
 
     private void add(boolean brokerBuilt, long from, long marker) {
+        Supplier<List<Header>> reserved = () -> brokerBuilt ? headers(false) : List.of();
         while (records.next()) {
             if (records.offset() >= from) {
                 List<Header> found = headers(brokerBuilt);
                 String origin = letters == null ? partition.topic().name() : letters.origin(found);
-                RetainedClear handling =
-                        brokerBuilt && clearsRetained() ? retainedClear : RetainedClear.DELIVER;
-                boolean skipped =
-                        handling == RetainedClear.SKIP
-                                || (handling == RetainedClear.TOMBSTONE && records.keyLength() < 0);
-                if (origin != null && !skipped) {
-                    SinkRecord record = record(origin, found, handling == RetainedClear.TOMBSTONE);
+                SinkRecord record = origin == null ? null : record(origin, found);
+                if (record != null && selection != null) {
+                    record = selection.select(record, reserved);
+                }
+                if (record != null) {
                     if (marker >= 0) {
                         markers.put(record.offset(), marker);
                     }
@@ -298,12 +297,7 @@ final class SinkReader {
         }
     }
 
-    private boolean clearsRetained() {
-        return records.valueLength() == 0
-                && headers(false).stream().anyMatch(it -> it.name().equals(HeaderNames.RETAINED));
-    }
-
-    private SinkRecord record(String origin, List<Header> found, boolean tombstone) {
+    private SinkRecord record(String origin, List<Header> found) {
         return new SinkRecord(
                 origin,
                 partition.topic().name(),
@@ -311,7 +305,7 @@ final class SinkReader {
                 records.offset(),
                 records.timestampMillis(),
                 bytes(records.keyIndex(), records.keyLength()),
-                tombstone ? null : bytes(records.valueIndex(), records.valueLength()),
+                bytes(records.valueIndex(), records.valueLength()),
                 found);
     }
 

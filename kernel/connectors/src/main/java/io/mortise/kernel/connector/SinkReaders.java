@@ -15,7 +15,6 @@ import io.mortise.spi.broker.RetentionHold.Policy;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
-import io.mortise.spi.connector.SinkConnector.RetainedClear;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,7 @@ final class SinkReaders implements AutoCloseable {
     private final boolean keptHere;
     private final boolean byOffset;
     private final boolean merged;
-    private final RetainedClear retainedClear;
+    private final SinkSelection selection;
     private final int mostRecords;
     private final long lingerNanos;
     private final List<SinkReader> readers = new ArrayList<>();
@@ -77,7 +76,7 @@ final class SinkReaders implements AutoCloseable {
         this.byOffset = byOffset;
         var connector = (SinkConnector) group.connector();
         this.merged = connector.replacesRows(group.settings().connector());
-        this.retainedClear = connector.retainedClear(group.settings().connector());
+        this.selection = new SinkSelection(group);
         Settings broker = group.settings().broker();
         this.mostRecords = (int) broker.integer(ConnectorSettings.BATCH_RECORDS);
         this.lingerNanos =
@@ -113,7 +112,7 @@ final class SinkReaders implements AutoCloseable {
                             group.services().scheduler(),
                             position,
                             of,
-                            retainedClear,
+                            selection,
                             fetchBytes);
             together.computeIfAbsent(
                             merged ? reader.name().topic() : reader.name(), _ -> new ArrayList<>())

@@ -10,8 +10,6 @@ import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.RetriableException;
-import io.mortise.spi.connector.SinkConnector;
-import io.mortise.spi.connector.SinkConnector.RetainedClear;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask.RejectedRecord;
 import io.mortise.spi.connector.SinkTask.Rejections;
@@ -36,7 +34,7 @@ import java.util.function.Function;
  */
 final class SupersededLetters {
     private final TaskGroup group;
-    private final RetainedClear retainedClear;
+    private final SinkSelection selection;
     private final Function<SinkRecord, @Nullable Object> rowKey;
     private final List<Letter> letters = new ArrayList<>();
 
@@ -51,8 +49,7 @@ final class SupersededLetters {
     SupersededLetters(TaskGroup group, Function<SinkRecord, @Nullable Object> rowKey) {
         this.group = group;
         this.rowKey = rowKey;
-        this.retainedClear =
-                ((SinkConnector) group.connector()).retainedClear(group.settings().connector());
+        this.selection = new SinkSelection(group);
     }
 
     /** Rejects the superseded letters among the records, and returns the other records. */
@@ -200,7 +197,7 @@ final class SupersededLetters {
                         group.services().scheduler(),
                         LogPosition.at(start),
                         null,
-                        retainedClear,
+                        selection,
                         SinkReader.FETCH_BYTES);
         while (reader.position().offset() < end && reader.needsRead()) {
             if (Thread.interrupted()) {

@@ -4,8 +4,9 @@
  * Runs connectors: their definitions are metadata, their tasks a plugin's. This package reads the
  * log for them, pauses between attempts and keeps dead letters.
  *
- * <p>Imports {@code connector.convert}, {@code connector.settings}, {@code delivery}, {@code
- * metadata}, {@code metrics}, {@code partition}, {@code position}, {@code record}, {@code routing}.
+ * <p>Imports {@code connector.convert}, {@code connector.settings}, {@code connector.transform},
+ * {@code delivery}, {@code metadata}, {@code metrics}, {@code partition}, {@code position}, {@code
+ * record}, {@code routing}.
  *
  * <ul>
  *   <li>A record is in the other system once, though broker and database die ({@code

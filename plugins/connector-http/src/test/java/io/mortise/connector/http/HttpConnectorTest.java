@@ -245,4 +245,25 @@ class HttpConnectorTest {
             tls.verify(new HttpSink(), address -> Map.of("url", "https://" + address));
         }
     }
+
+    @Test
+    void onlyAReceiverOfPlainValuesGetsTheClearingOfARetainedMessage() throws Exception {
+        broker.clearRetained("cleared/a");
+        broker.publish("cleared/a", "{\"id\": 1}");
+        broker.connector(
+                "cleared", PLUGIN, "cleared", "{\"url\": \"%s\"}".formatted(receiver.url()));
+        awaitTaken(1);
+        assertThat(receiver.taken)
+                .extracting(Receiver.Request::body)
+                .containsExactly("{\"id\": 1}");
+
+        broker.request(
+                "PATCH",
+                "/connectors/cleared",
+                "{\"settings\": {\"content.type\": \"text/plain\"}}");
+        assertThat(
+                        broker.request("POST", "/connectors/cleared/try", null)
+                                .findValuesAsText("content"))
+                .containsExactly("", "{\"id\": 1}");
+    }
 }

@@ -5,11 +5,15 @@ package io.mortise.connector.jdbc;
 import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
 import io.mortise.connector.jdbc.sink.JdbcSinkTask;
+import io.mortise.connector.jdbc.sink.RowPreviews;
 import io.mortise.spi.connector.Guarantee;
+import io.mortise.spi.connector.RecordPreview;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
 
@@ -82,5 +86,11 @@ final class JdbcSinkConnector implements SinkConnector {
         return SinkSettings.of(settings).deleteEnabled()
                 ? RetainedClear.TOMBSTONE
                 : RetainedClear.SKIP;
+    }
+
+    @Override
+    public List<RecordPreview> preview(TaskContext context, List<SinkRecord> records)
+            throws RetriableException {
+        return RowPreviews.of(drivers, SinkSettings.of(context.settings()), records);
     }
 }

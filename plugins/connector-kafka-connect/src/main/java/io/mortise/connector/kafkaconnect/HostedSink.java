@@ -11,6 +11,7 @@ import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkConnector.RetainedClear;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
 
@@ -56,5 +57,14 @@ final class HostedSink extends HostedConnector implements SinkConnector {
                 running,
                 context,
                 context.settings().integer(ConnectSettings.COMMIT_INTERVAL));
+    }
+
+    /** Only the converters of plain text and bytes can represent an empty value. */
+    @Override
+    public RetainedClear retainedClear(Settings settings) {
+        String converter = settings.text("value.converter").strip();
+        return converter.endsWith("StringConverter") || converter.endsWith("ByteArrayConverter")
+                ? RetainedClear.DELIVER
+                : RetainedClear.SKIP;
     }
 }

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.SinkConnector.RetainedClear;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SinkRun;
@@ -84,5 +85,17 @@ final class FileConnectorsTest {
             }
         }
         assertThat(Files.readAllLines(file)).containsExactlyInAnyOrder("one", "two");
+    }
+
+    @Test
+    void onlyPlainConvertersGetTheClearingOfARetainedMessage() throws Exception {
+        try (var dropped = new DroppedConnectors(folder.resolve("plugins")).withFiles()) {
+            var sink = dropped.sink("FileStreamSink");
+            assertThat(sink.retainedClear(new Settings(Map.of()))).isEqualTo(RetainedClear.SKIP);
+            assertThat(
+                            sink.retainedClear(
+                                    new Settings(Map.of("value.converter", "StringConverter"))))
+                    .isEqualTo(RetainedClear.DELIVER);
+        }
     }
 }

@@ -5,7 +5,10 @@ package io.mortise.connector.mongodb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.spi.testing.FreePorts;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.bson.BsonDocument;
@@ -138,5 +141,27 @@ class MongoBrokerTest {
         ConnectorBroker.await(
                 () -> server.collection("telemetry").countDocuments() >= count,
                 () -> "telemetry has " + server.documents("telemetry"));
+    }
+
+    @Test
+    void aTrialShowsDocumentsWithoutAServer() throws Exception {
+        try (ConnectorBroker broker = ConnectorBroker.start(data, "connector-mongodb")) {
+            broker.topic("t", 1);
+            broker.publish("t/a", "{\"n\": 9007199254740993}");
+            broker.publish("t/a", "21.5");
+            JsonNode trial =
+                    broker.request(
+                            "POST",
+                            "/connectors/try",
+                            """
+                            {"name": "c", "plugin": "connector-mongodb", "topics": ["t"], "settings":
+                             {"connection.uri": "mongodb://127.0.0.1:%d", "database": "shop"}}
+                            """
+                                    .formatted(FreePorts.next()));
+            assertThat(trial.findValuesAsText("action")).containsExactly("insert", "reject");
+            assertThat(trial.at("/records/0/content").asText())
+                    .contains("\"n\": 9007199254740993")
+                    .containsPattern("\"_id\": \"t@\\p{XDigit}{16}#0#0\"");
+        }
     }
 }

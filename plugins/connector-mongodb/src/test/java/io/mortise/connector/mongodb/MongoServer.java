@@ -137,4 +137,8 @@ final class MongoServer implements AutoCloseable {
         process.kill(); // nobody wants its data
         ServerProcess.delete(folder);
     }
+
+    int port() {
+        return port;
+    }
 }

@@ -66,6 +66,17 @@ public final class MySqlServer implements AutoCloseable {
         return new MySqlServer(TestTools.program("mariadbd", "mariadb"), "mariadb", List.of());
     }
 
+    /** Restarts the server so that it requires TLS. */
+    public void requireTls(Path certificate, Path key) throws IOException, InterruptedException {
+        stop();
+        command.addAll(
+                List.of(
+                        "--ssl-cert=" + certificate,
+                        "--ssl-key=" + key,
+                        "--require-secure-transport=ON"));
+        start();
+    }
+
     private static List<String> asUser() {
         return System.getProperty("user.name").equals("root") ? List.of("--user=root") : List.of();
     }

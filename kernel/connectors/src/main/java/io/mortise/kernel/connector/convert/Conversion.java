@@ -7,6 +7,7 @@ import static io.mortise.kernel.connector.settings.ConversionSettings.KEY_FORMAT
 import static io.mortise.kernel.connector.settings.ConversionSettings.VALUE_FORMAT;
 
 import io.mortise.kernel.connector.settings.SettingsCheck;
+import io.mortise.kernel.connector.transform.MqttFields;
 import io.mortise.kernel.connector.transform.TransformedRecord;
 import io.mortise.kernel.connector.transform.Transforms;
 import io.mortise.spi.connector.SettingFault;
@@ -139,7 +140,7 @@ public final class Conversion {
      * @return null if a transform drops it
      * @throws UnfitRecordException it does not fit
      */
-    @Nullable SinkRecord toSink(SinkRecord record) {
+    public @Nullable SinkRecord toSink(SinkRecord record) {
         Content newKey = key.toJson(new Content(record.key(), record.headers()));
         Content newValue = value.toJson(new Content(record.value(), record.headers()));
         var changed =
@@ -154,6 +155,7 @@ public final class Conversion {
         if (!transform(changed)) {
             return null;
         }
+        changed.headers().removeIf(header -> header.name().equals(MqttFields.HEADER));
         return new SinkRecord(
                 changed.topic(),
                 record.topic(),

@@ -23,6 +23,7 @@ public final class ConnectorSettings {
     public static final String TYPE = "type";
     public static final String TASKS = "tasks.max";
     public static final String TOPICS_REGEX = "topics.regex";
+    public static final String TOPICS_FILTER = "topics.filter";
     public static final String BATCH_RECORDS = "batch.max.records";
     public static final String BATCH_LINGER = "batch.linger.ms";
     public static final String TOLERANCE = "errors.tolerance";
@@ -71,6 +72,11 @@ public final class ConnectorSettings {
                                     TOPICS_REGEX,
                                     "in place of topics: all whose whole name matches, new ones"
                                             + " too")
+                            .in(WORK),
+                    Setting.list(
+                                    TOPICS_FILTER,
+                                    "only records that match one of these MQTT topic filters, such"
+                                            + " as factory/+/temp")
                             .in(WORK),
                     Setting.integer(BATCH_RECORDS, "records that are written at once, at most")
                             .between(1, 100_000)

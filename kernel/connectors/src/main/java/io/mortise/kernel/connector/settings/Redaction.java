@@ -4,6 +4,8 @@ package io.mortise.kernel.connector.settings;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.URLEncoder;
@@ -40,6 +42,10 @@ public final class Redaction {
     private void add(String secret, String shown) {
         String replacement = Matcher.quoteReplacement(shown);
         secrets.add(new Secret(pattern(secret), replacement));
+        String inJson = new String(JsonStringEncoder.getInstance().quoteAsString(secret));
+        if (!inJson.equals(secret)) {
+            secrets.add(new Secret(pattern(inJson), replacement));
+        }
         String inUrl = URLEncoder.encode(secret, UTF_8);
         if (!inUrl.equals(secret)) {
             secrets.add(new Secret(pattern(inUrl), replacement));

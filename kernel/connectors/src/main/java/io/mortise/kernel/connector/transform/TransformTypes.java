@@ -112,6 +112,11 @@ final class TransformTypes {
                         .orElse("${topic}-${timestamp}"),
                 Setting.text("timestamp.format", "of the record's time, as Java's SimpleDateFormat")
                         .orElse("yyyyMMdd"));
+        plain(
+                MqttFields.TYPE,
+                MqttFields::new,
+                Setting.list("fields", "fields and their sources, as line:level.2,retained:retain")
+                        .need());
         plain("Filter", settings -> record -> false);
     }
 

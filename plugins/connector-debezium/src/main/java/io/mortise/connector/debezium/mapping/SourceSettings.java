@@ -222,6 +222,10 @@ public final class SourceSettings {
             all.putIfAbsent(SKIPPED, "none");
             ColumnModes.install(all, database == Database.POSTGRESQL);
         }
+        if (database == Database.POSTGRESQL) {
+            // The driver would otherwise allocate any length that a row announces.
+            all.putIfAbsent("driver.maxResultBuffer", "50percent");
+        }
         if (database.needsSchemaHistory()) {
             all.put("schema.history.internal", JournalSchemaHistory.class.getName());
         }

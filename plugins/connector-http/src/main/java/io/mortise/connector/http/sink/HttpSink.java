@@ -11,6 +11,7 @@ import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkConnector.RetainedClear;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.connector.TrustedCertificates;
@@ -124,5 +125,14 @@ public final class HttpSink implements SinkConnector {
     @Override
     public SinkTask task(TaskContext context) {
         return new HttpSinkTask(context);
+    }
+
+    /** An empty value is not JSON, so a receiver of JSON would refuse it. */
+    @Override
+    public RetainedClear retainedClear(Settings settings) {
+        return settings.text("body").equals("value")
+                        && !settings.text("content.type").contains("json")
+                ? RetainedClear.DELIVER
+                : RetainedClear.SKIP;
     }
 }

@@ -30,6 +30,8 @@ import java.util.stream.Stream;
 
 /** PostgreSQL 12 and later, and databases that speak as it does. */
 final class PostgreSql extends Dialect {
+    private static final long MAX_RESULT_BYTES = 2_000_000_000;
+
     /** Domains are described by the type below them; they check values themselves. */
     private static final String COLUMNS =
             """
@@ -111,6 +113,10 @@ final class PostgreSql extends Dialect {
         properties.setProperty("connectTimeout", Integer.toString(CONNECT_SECONDS));
         properties.setProperty("socketTimeout", Integer.toString(ANSWER_SECONDS));
         properties.setProperty("tcpKeepAlive", "true");
+        // The driver would otherwise allocate any length that a row announces.
+        properties.setProperty(
+                "maxResultBuffer",
+                Long.toString(Math.min(Runtime.getRuntime().maxMemory() / 2, MAX_RESULT_BYTES)));
         // Values would otherwise change their text once a statement is prepared on the server.
         properties.setProperty(
                 "binaryTransferDisable",

@@ -17,12 +17,14 @@ import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.TrustedCertificates;
 
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /** Opens the driver. */
@@ -54,10 +56,15 @@ public final class Clients {
     public static List<SettingFault> faults(Settings settings) {
         String uri = settings.text(URI.name());
         if (uri.startsWith(SRV)) {
-            return List.of();
+            return TrustedCertificates.faults(
+                    settings, !uri.matches("(?i).*[?&;](tls|ssl)=false.*"));
         }
         try {
-            return new ConnectionString(uri).getHosts().isEmpty() ? List.of(fault()) : List.of();
+            var parsed = new ConnectionString(uri);
+            return parsed.getHosts().isEmpty()
+                    ? List.of(fault())
+                    : TrustedCertificates.faults(
+                            settings, Objects.equals(parsed.getSslEnabled(), true));
         } catch (IllegalArgumentException e) { // which may show the password
             return List.of(fault());
         }
@@ -89,6 +96,10 @@ public final class Clients {
                                 it ->
                                         it.connectTimeout(CONNECT_SECONDS, TimeUnit.SECONDS)
                                                 .readTimeout(READ_SECONDS, TimeUnit.SECONDS));
+        if (TrustedCertificates.isSet(context.settings())) {
+            builder.applyToSslSettings(
+                    it -> it.context(TrustedCertificates.context(context.settings())));
+        }
         return MongoClients.create(builder.applyConnectionString(uri).build());
     }
 

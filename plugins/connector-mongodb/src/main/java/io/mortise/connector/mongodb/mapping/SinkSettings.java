@@ -6,6 +6,7 @@ import io.mortise.connector.mongodb.client.Clients;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.TrustedCertificates;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class SinkSettings {
     public static List<Setting> all() {
         return List.of(
                 Clients.URI,
+                TrustedCertificates.SETTING,
                 Setting.text(DATABASE, "The database to write to.").need().in(Clients.GROUP),
                 Setting.text(COLLECTION, "Its collection; ${topic} stands for the record's topic.")
                         .orElse("${topic}")

@@ -7,12 +7,15 @@ import com.mongodb.client.MongoClient;
 
 import io.mortise.connector.mongodb.client.Clients;
 import io.mortise.connector.mongodb.client.Failures;
+import io.mortise.connector.mongodb.mapping.DocumentMapper;
 import io.mortise.connector.mongodb.mapping.SinkSettings;
 import io.mortise.spi.connector.Guarantee;
+import io.mortise.spi.connector.RecordPreview;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
 
@@ -82,5 +85,13 @@ public final class MongoSink implements SinkConnector {
     @Override
     public RetainedClear retainedClear(Settings settings) {
         return SinkSettings.deletes(settings) ? RetainedClear.TOMBSTONE : RetainedClear.SKIP;
+    }
+
+    @Override
+    public List<RecordPreview> preview(TaskContext context, List<SinkRecord> records) {
+        return records.stream()
+                .map(new DocumentMapper(context)::map)
+                .map(WritePreviews::of)
+                .toList();
     }
 }

@@ -9,6 +9,7 @@ import io.mortise.connector.mongodb.client.Clients;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.TrustedCertificates;
 
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -40,6 +41,7 @@ final class SourceSettings {
     static List<Setting> all() {
         return List.of(
                 Clients.URI,
+                TrustedCertificates.SETTING,
                 Setting.text(DATABASE, "The database to read; all of them if there is none.")
                         .in(WHAT),
                 Setting.text(COLLECTION, "Its collection; all of them if there is none.").in(WHAT),

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 
 import io.mortise.spi.connector.FieldTypes;
+import io.mortise.spi.connector.RecordPreview;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.record.Header;
@@ -99,19 +100,34 @@ public final class ActionMapper {
                 && Arrays.equals(key, new String(key, UTF_8).getBytes(UTF_8));
     }
 
+    /** Shows the lines that a bulk request would have for a record. */
+    public RecordPreview preview(SinkRecord source) {
+        Action action = map(source);
+        return action.unfit() != null
+                ? RecordPreview.rejected(action.unfit())
+                : new RecordPreview(
+                        operation(source),
+                        index.of(source),
+                        new String(action.lines(), UTF_8).strip(),
+                        "");
+    }
+
+    private String operation(SinkRecord source) {
+        return source.value() == null
+                ? "delete"
+                : switch (method) {
+                    case SinkSettings.UPSERT -> "update";
+                    case SinkSettings.DATA_STREAM -> "create";
+                    default -> "index";
+                };
+    }
+
     private void head(SinkRecord source, ByteArrayOutputStream lines) throws IOException {
         boolean update = method.equals(SinkSettings.UPSERT);
-        String name =
-                source.value() == null
-                        ? "delete"
-                        : switch (method) {
-                            case SinkSettings.UPSERT -> "update";
-                            case SinkSettings.DATA_STREAM -> "create";
-                            default -> "index";
-                        };
+
         try (JsonGenerator out = generator(lines)) {
             out.writeStartObject();
-            out.writeObjectFieldStart(name);
+            out.writeObjectFieldStart(operation(source));
             out.writeStringField("_index", index.of(source));
             out.writeStringField("_id", id(source));
             if (update && source.value() != null) {

@@ -3,12 +3,15 @@
 package io.mortise.connector.opensearch.sink;
 
 import io.mortise.connector.opensearch.client.Cluster;
+import io.mortise.connector.opensearch.mapping.ActionMapper;
 import io.mortise.connector.opensearch.mapping.SinkSettings;
 import io.mortise.spi.connector.Guarantee;
+import io.mortise.spi.connector.RecordPreview;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
 
@@ -66,5 +69,11 @@ public final class OpenSearchSink implements SinkConnector {
     @Override
     public RetainedClear retainedClear(Settings settings) {
         return SinkSettings.deletes(settings) ? RetainedClear.TOMBSTONE : RetainedClear.SKIP;
+    }
+
+    @Override
+    public List<RecordPreview> preview(TaskContext context, List<SinkRecord> records) {
+        var mapper = new ActionMapper(context.settings(), context::qualifiedTopic);
+        return records.stream().map(mapper::preview).toList();
     }
 }

@@ -1,0 +1,88 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.jdbc.sink;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.mortise.connector.jdbc.database.Database;
+import io.mortise.connector.jdbc.driver.Drivers;
+import io.mortise.connector.jdbc.mapping.Document;
+import io.mortise.connector.jdbc.mapping.Row;
+import io.mortise.connector.jdbc.mapping.RowMapper;
+import io.mortise.connector.jdbc.mapping.SinkSettings;
+import io.mortise.connector.jdbc.mapping.UnfitRecordException;
+import io.mortise.spi.connector.FieldTypes;
+import io.mortise.spi.connector.RecordPreview;
+import io.mortise.spi.connector.RetriableException;
+import io.mortise.spi.connector.SinkRecord;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Shows the rows that a sink would write. Reads only the definitions of tables. */
+public final class RowPreviews {
+    private final SinkSettings settings;
+    private final Tables tables;
+    private final FieldTypes.Reader types = new FieldTypes.Reader();
+
+    private RowPreviews(Database database, SinkSettings settings) {
+        this.settings = settings;
+        this.tables = new Tables(database, settings);
+    }
+
+    /** Returns one preview for each record. */
+    public static List<RecordPreview> of(
+            Drivers drivers, SinkSettings settings, List<SinkRecord> records)
+            throws RetriableException {
+        try (Database database = settings.connection().open(drivers)) {
+            var rows = new RowPreviews(database, settings);
+            List<RecordPreview> previews = new ArrayList<>();
+            for (SinkRecord record : records) {
+                try {
+                    previews.add(rows.preview(record));
+                } catch (UnfitRecordException e) {
+                    previews.add(RecordPreview.rejected(String.valueOf(e.getMessage())));
+                }
+            }
+            return previews;
+        } catch (SQLException e) {
+            throw settings.connection().refused(e);
+        }
+    }
+
+    private RecordPreview preview(SinkRecord record) throws SQLException, UnfitRecordException {
+        Document document = Document.of(record, types.read(record.headers()));
+        tables.open(record.origin());
+        String table = settings.tableFor(record.origin());
+        String insert = settings.upsert() ? "upsert" : "insert";
+        ObjectNode content = JsonNodeFactory.instance.objectNode();
+        TableChanges.Change change = tables.needed(document);
+        if (change != null) {
+            content.setAll(document.members(settings));
+            return new RecordPreview(
+                    insert,
+                    table,
+                    content.toString(),
+                    "values are not checked against the columns, because the sink would first run: "
+                            + change.sql());
+        }
+        RowMapper mapper = tables.mapper(record.origin());
+        if (mapper == null) {
+            return RecordPreview.rejected(
+                    "the table does not exist yet, and a tombstone cannot create it");
+        }
+        Row row = mapper.map(document);
+        for (int i = 0; i < row.values().size(); i++) {
+            content.putPOJO(row.shape().columns().get(i).name(), row.values().get(i));
+        }
+        String action =
+                switch (row.shape().action()) {
+                    case INSERT -> insert;
+                    case UPDATE -> "update";
+                    case DELETE -> "delete";
+                };
+        return new RecordPreview(action, table, content.toString(), "");
+    }
+}

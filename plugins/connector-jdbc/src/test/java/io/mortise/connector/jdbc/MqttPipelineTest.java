@@ -1,0 +1,192 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+
+import io.mortise.connector.jdbc.TestDatabase.Kind;
+import io.mortise.connector.testing.ConnectorBroker;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Topic filters, MQTT fields and trial runs, from an MQTT client to PostgreSQL. */
+class MqttPipelineTest {
+    @TempDir private static Path data;
+    private static ConnectorBroker broker;
+    private static TestDatabase postgres;
+
+    @BeforeAll
+    static void start() throws Exception {
+        postgres = TestDatabase.of(Kind.POSTGRESQL);
+        broker = ConnectorBroker.start(data, "connector-jdbc");
+    }
+
+    @AfterAll
+    static void stop() {
+        broker.close();
+    }
+
+    private static JsonNode post(String path, String topic, String settings, String members)
+            throws IOException {
+        String body =
+                """
+                {'name': '%s', 'plugin': 'connector-jdbc', 'topics': ['%1$s'], 'settings':
+                 {'connection.url': '%s', 'connection.user': 'shop', %s} %s}
+                """
+                        .formatted(topic, postgres.url(), settings, members);
+        return broker.request("POST", path, body.replace('\'', '"'));
+    }
+
+    private static void awaitRows(String sql, String... rows) {
+        ConnectorBroker.await(
+                () -> postgres.rows(sql).equals(List.of(rows)),
+                () -> sql + " does not give " + List.of(rows));
+    }
+
+    @Test
+    void selectedMessagesBecomeRowsWithTheirPropertiesAlsoInAReplay() throws Exception {
+        postgres.execute(
+                "CREATE TABLE factory (line text, v numeric CONSTRAINT cool CHECK (v < 100), kept"
+                        + " boolean, qos int, ttl int, unit text, type text, id bytea)");
+        broker.topic("factory", 1);
+        post(
+                "/connectors",
+                "factory",
+                """
+                'insert.mode': 'insert', 'topics.filter': 'factory/+/temp',
+                'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'letters',
+                'transforms': 'h,m', 'transforms.h.type': 'HoistField', 'transforms.h.field': 'v',
+                'transforms.m.type': 'InsertMqttFields', 'transforms.m.fields': ['line:level.2',
+                  'kept:retain', 'qos:qos', 'ttl:expiry.ms', 'unit:property.unit',
+                  'type:content.type', 'id:correlation.data']
+                """,
+                "");
+        var client =
+                Mqtt5Client.builder()
+                        .serverHost("127.0.0.1")
+                        .serverPort(broker.mqttPort())
+                        .buildBlocking();
+        client.connect();
+        client.publishWith()
+                .topic("factory/007/temp")
+                .qos(MqttQos.EXACTLY_ONCE)
+                .retain(true)
+                .messageExpiryInterval(600)
+                .contentType("text/plain")
+                .correlationData(new byte[] {-1})
+                .userProperties()
+                .add("unit", "°C")
+                .add("__mortise.mqtt", "{}")
+                .applyUserProperties()
+                .payload("120.50".getBytes(UTF_8))
+                .send();
+        client.disconnect();
+        broker.publish("factory/a/status", "not JSON");
+        broker.publish("factory/a/temp/raw", "1");
+        broker.clearRetained("factory/a/temp");
+        broker.produce("factory", "b/temp", "20");
+        awaitRows("SELECT * FROM factory", "b|20|f|1|null|null|null|null");
+        ConnectorBroker.await(
+                () -> broker.status("factory").path("rejected").asInt() == 1,
+                () -> "not exactly one record is rejected");
+
+        postgres.execute("ALTER TABLE factory DROP CONSTRAINT cool");
+        broker.request("POST", "/connectors/factory/replay", null);
+        awaitRows("SELECT * FROM factory WHERE kept", "007|120.50|t|2|600000|°C|text/plain|\\xff");
+    }
+
+    @Test
+    void aClearThatATransformCannotHandleIsSkipped() throws Exception {
+        broker.topic("valves", 1);
+        broker.clearRetained("valves/a");
+        broker.publish("valves/a", "{\"id\": 1}");
+        post(
+                "/connectors",
+                "valves",
+                """
+                'pk.mode': 'record_key', 'pk.fields': 'id', 'delete.enabled': true,
+                'auto.create': true, 'transforms': 'k', 'transforms.k.type': 'ValueToKey',
+                'transforms.k.fields': 'id'
+                """,
+                "");
+        awaitRows("SELECT * FROM valves", "1");
+    }
+
+    @Test
+    void aTrialShowsTheLatestRowsAndChangesNothing() throws Exception {
+        broker.topic("tried", 1);
+        for (String n : List.of("1", "\"2\"", "70000")) {
+            broker.publish("tried/a", "{\"n\": " + n + "}");
+        }
+        for (int i = 0; i < 5; i++) {
+            broker.publish("tried/b", "{}");
+        }
+        String settings = "'insert.mode': 'insert', 'auto.create': true, 'topics.filter': '+/a'";
+        assertThat(post("/connectors/try", "tried", settings, "").at("/records/0/note").asText())
+                .contains("CREATE TABLE \"tried\" (\"n\" bigint)");
+
+        // This statement fails if the trial has created the table.
+        postgres.execute("CREATE TABLE tried (n smallint)");
+        JsonNode trial = post("/connectors/try", "tried", settings, ", 'limit': 2");
+        assertThat(trial.findValuesAsText("action")).containsExactly("insert", "reject");
+        assertThat(trial.at("/records/0/content").asText()).isEqualTo("{\"n\":2}");
+        assertThat(trial.at("/records/1/note").asText()).contains("column 'n'");
+        assertThat(postgres.rows("SELECT * FROM tried")).isEmpty();
+        assertThatThrownBy(() -> broker.status("tried")).hasMessageContaining("no connector");
+    }
+
+    @Test
+    void aSampleHasMqttFieldsAndShowsNoSecret() throws Exception {
+        String settings =
+                """
+                'insert.mode': 'insert', 'auto.create': true, 'connection.password': 'top\\\\secret',
+                'transforms': 'm', 'transforms.m.type': 'InsertMqttFields',
+                'transforms.m.fields': 't:topic,r:retain,p:property.p'
+                """;
+        String sample =
+                """
+                , 'sample': {'topic': 'sampled/a', 'value': '{}', 'retain': true, 'headers':
+                  [{'name': 'p', 'value': '1'}, {'name': 'p', 'value': 'top\\\\secret'}]}
+                """;
+        assertThat(
+                        post("/connectors/try", "sampled", settings, sample)
+                                .at("/records/0/content")
+                                .asText())
+                .isEqualTo("{\"t\":\"sampled/a\",\"r\":true,\"p\":[\"1\",\"***\"]}");
+        assertThat(
+                        post(
+                                        "/connectors/try",
+                                        "sampled",
+                                        settings,
+                                        sample.replace("{}", "{\\'t\\':1}"))
+                                .at("/records/0/note")
+                                .asText())
+                .contains("already has a different field 't'");
+    }
+
+    @Test
+    void filtersThatCannotMatchAreRefused() {
+        assertThatThrownBy(
+                        () ->
+                                post(
+                                        "/connectors",
+                                        "a",
+                                        "'insert.mode': 'insert', 'topics.filter': 'a/x+,b/#'",
+                                        ""))
+                .hasMessageContainingAll("not a whole segment", "add 'b' to topics");
+    }
+}

@@ -17,6 +17,7 @@ import java.time.Duration;
 public final class CarrierWatchdog {
     private static final Duration PERIOD = Duration.ofSeconds(5);
     private static final int MAX_CARRIERS = 256;
+    private static final int MAX_WAKE_UPS = 65_536;
 
     private CarrierWatchdog() {}
 
@@ -49,7 +50,14 @@ public final class CarrierWatchdog {
         var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
         int carriers = scheduler.getParallelism();
         int raised = Math.max(carriers, Math.min(2 * carriers, MAX_CARRIERS));
+        int started = scheduler.getPoolSize();
         scheduler.setParallelism(raised);
+        // The JDK starts a carrier only when a task enters an empty queue or fills one.
+        for (int i = 0;
+                raised > carriers && i < MAX_WAKE_UPS && scheduler.getPoolSize() <= started;
+                i++) {
+            Thread.startVirtualThread(() -> {});
+        }
         LoggerFactory.getLogger(CarrierWatchdog.class)
                 .warn(
                         "All {} carrier threads are occupied; a plugin's library may hang. There"

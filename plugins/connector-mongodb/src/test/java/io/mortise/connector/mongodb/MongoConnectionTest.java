@@ -12,6 +12,8 @@ import io.mortise.spi.testing.connector.SinkHarness;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.nio.file.Files;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 
@@ -29,8 +31,20 @@ class MongoConnectionTest {
     @Tag("deep")
     void verifiesTheCertificateAndTheHostName() throws Exception {
         try (var server = new MongoServer(false);
-                var tls = new TlsCheck(server.port())) {
-            tls.verify(new MongoSink(), address -> settings(address, true));
+                var tls = new TlsCheck(server.port());
+                var other = new TlsCheck(server.port(), "other.invalid")) {
+            connect(tls, tls);
+            assertThatThrownBy(() -> connect(tls, other)).hasStackTraceContaining("PKIX");
+            assertThatThrownBy(() -> connect(other, other))
+                    .hasStackTraceContaining("No subject alternative");
+        }
+    }
+
+    private static void connect(TlsCheck server, TlsCheck trusted) throws Exception {
+        var settings = new HashMap<>(settings("localhost:" + server.port(), true));
+        settings.put("connection.ca.certificate", Files.readString(trusted.certificate()));
+        try (var harness = new SinkHarness(new MongoSink(), "c", settings, "t")) {
+            harness.test();
         }
     }
 

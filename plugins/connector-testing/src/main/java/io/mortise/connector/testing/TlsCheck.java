@@ -26,9 +26,15 @@ public final class TlsCheck implements AutoCloseable {
     private final Relay relay;
 
     public TlsCheck(int target) throws Exception {
+        this(target, "localhost");
+    }
+
+    /** Uses a certificate for another host name. */
+    public TlsCheck(int target, String host) throws Exception {
         openssl(
                 "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out cert"
-                        + " -subj /CN=test -addext subjectAltName=DNS:localhost");
+                        + " -subj /CN=test -addext subjectAltName=DNS:"
+                        + host);
         openssl("pkcs12 -export -inkey key -in cert -out store -passout pass:test");
         char[] password = "test".toCharArray();
         var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());

@@ -131,6 +131,10 @@ public final class Database implements AutoCloseable {
         SQLException cause =
                 failure.getNextException() == null ? failure : failure.getNextException();
         String message = String.valueOf(cause.getMessage()).strip().replaceAll("\\s*\\n\\s*", " ");
+        // PostgreSQL's driver reports an exceeded limit first, and chains the resulting I/O error.
+        if (String.valueOf(failure.getMessage()).contains("maxResultBuffer")) {
+            message = failure.getMessage();
+        }
         return "SQLSTATE " + cause.getSQLState() + ": " + message;
     }
 

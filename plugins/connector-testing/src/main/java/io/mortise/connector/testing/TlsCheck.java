@@ -29,12 +29,12 @@ public final class TlsCheck implements AutoCloseable {
         this(target, "localhost");
     }
 
-    /** Uses a certificate for another host name. */
-    public TlsCheck(int target, String host) throws Exception {
+    /** Uses a certificate for the given host name. */
+    public TlsCheck(int target, String name) throws Exception {
         openssl(
                 "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out cert"
                         + " -subj /CN=test -addext subjectAltName=DNS:"
-                        + host);
+                        + name);
         openssl("pkcs12 -export -inkey key -in cert -out store -passout pass:test");
         char[] password = "test".toCharArray();
         var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -59,11 +59,9 @@ public final class TlsCheck implements AutoCloseable {
     }
 
     /** Returns the PEM file of the private key, for servers that negotiate TLS themselves. */
-    public Path key() {
-        return folder.resolve("key");
-    }
+public Path key() { return folder.resolve("key"); }
 
-    /** Checks a connector that uses {@link TrustedCertificates}. */
+/** Checks a connector that uses {@link TrustedCertificates}. */
     public void verify(SinkConnector connector, Function<String, Map<String, String>> settings)
             throws Exception {
         verify(

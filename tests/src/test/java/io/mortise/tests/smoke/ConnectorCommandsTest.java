@@ -130,9 +130,11 @@ final class ConnectorCommandsTest {
                         + URL;
         assertThat(connector((command + " --sample {} --sample-topic a/c").split(" ", -1)))
                 .isEqualTo(
-                        "sample: skip\n"
-                                + "  'a/c' does not match topics.filter\n"
-                                + "nothing was written\n");
+                        """
+                        sample: skip
+                          'a/c' does not match topics.filter
+                        nothing was written
+                        """);
         assertThat(connector((command + " --limit 0").split(" ", -1))).contains("from 1 to 100");
         assertThat(connector("try", "absent")).contains("there is no connector 'absent'");
         assertThat(connector("try", "absent", "--retain")).contains("missing: --sample");

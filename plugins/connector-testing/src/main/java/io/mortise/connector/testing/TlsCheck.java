@@ -59,9 +59,11 @@ public final class TlsCheck implements AutoCloseable {
     }
 
     /** Returns the PEM file of the private key, for servers that negotiate TLS themselves. */
-public Path key() { return folder.resolve("key"); }
+    public Path key() {
+        return folder.resolve("key");
+    }
 
-/** Checks a connector that uses {@link TrustedCertificates}. */
+    /** Checks a connector that uses {@link TrustedCertificates}. */
     public void verify(SinkConnector connector, Function<String, Map<String, String>> settings)
             throws Exception {
         verify(

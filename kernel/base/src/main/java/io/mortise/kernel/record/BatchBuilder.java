@@ -91,16 +91,18 @@ public final class BatchBuilder {
         maxTimestamp = Math.max(maxTimestamp, timestampMillis);
         long timestampDelta = timestampMillis - baseTimestamp;
         int valueLength = value == null ? -1 : value.readableBytes();
-        int body =
+        boolean rankInHeader = rank >= OrderStamp.RANK_MASK;
+int allHeaders = rankInHeader ? headerCount + 1 : headerCount;
+int body =
                 1
                         + Varint.sizeOfLong(timestampDelta)
                         + Varint.sizeOfInt(count)
                         + sizeOfBytes(keyLength)
                         + sizeOfBytes(valueLength)
-                        + Varint.sizeOfInt(headerCount)
+                        + Varint.sizeOfInt(allHeaders) + (rankInHeader ? OrderStamp.RANK_HEADER.length + Short.BYTES : 0)
                         + headers.readableBytes();
         Varint.writeInt(out, body);
-        out.writeByte(rank);
+        out.writeByte(Math.min(rank, OrderStamp.RANK_MASK));
         Varint.writeLong(out, timestampDelta);
         Varint.writeInt(out, count);
         Varint.writeInt(out, keyLength);
@@ -111,7 +113,8 @@ public final class BatchBuilder {
         if (value != null) {
             out.writeBytes(value, value.readerIndex(), valueLength);
         }
-        Varint.writeInt(out, headerCount);
+        Varint.writeInt(out, allHeaders);
+if (rankInHeader) { out.writeBytes(OrderStamp.RANK_HEADER).writeShort(rank); }
         out.writeBytes(headers, headers.readerIndex(), headers.readableBytes());
         return count++;
     }

@@ -18,10 +18,16 @@ public final class OrderStamp {
     public static final long NONE = 0;
 
     /**
-     * Ranks are below this. The eighth bit stays clear, because some Kafka clients decode a
-     * record's attributes as a varint.
-     */
-    public static final int MAX_RANK = 0x7F;
+ * Ranks from this one on are stored in a header. The attributes' eighth bit stays clear, because
+ * some Kafka clients decode them as a varint.
+ */
+public static final int RANK_MASK = 0x7F;
+
+/** The highest rank. A round with high ranks uses several values of the counter. */
+public static final int MAX_RANK = Short.MAX_VALUE;
+
+/** The header {@code m.i} up to its value of two bytes. It is a record's first header. */
+static final byte[] RANK_HEADER = {6, 'm', '.', 'i', 4};
 
     private static final int RANK_BITS = 7;
     private static final int TIME_SHIFT = 20;
@@ -36,7 +42,7 @@ public final class OrderStamp {
 
     /** Returns the stamp of rank 0 in the round that follows {@code previous}. */
     public static long next(long previous, long nowMillis) {
-        return Math.max((previous | MAX_RANK) + 1, ofMillis(nowMillis));
+        return Math.max((previous | RANK_MASK) + 1, ofMillis(nowMillis));
     }
 
     /** Returns the stamp of rank 0 in the batch at {@code index}, or {@link #NONE}. */

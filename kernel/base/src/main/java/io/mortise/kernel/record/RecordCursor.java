@@ -171,8 +171,13 @@ public final class RecordCursor {
     public long orderStamp() {
         return batchStamp == OrderStamp.NONE
                 ? OrderStamp.NONE
-                : batchStamp | (attributes() & OrderStamp.MAX_RANK);
-    }
+                : batchStamp + rank(); }
+
+private int rank() {
+int rank = attributes() & OrderStamp.RANK_MASK;
+int value = headersIndex + OrderStamp.RANK_HEADER.length;
+return rank == OrderStamp.RANK_MASK && value + Short.BYTES <= recordEnd ? buffer.getShort(value) : rank;
+}
 
     /** Returns the highest timestamp of the batch. */
     public long batchMaxTimestamp() {

@@ -16,11 +16,13 @@ import java.util.concurrent.TimeUnit;
 class OrderStampTest {
     private static final long NOW = 1_800_000_000_000L;
 
-    private static ByteBuf batch(long stamp) {
+    private static ByteBuf batch(long stamp) { return batch(stamp, (int) (stamp & OrderStamp.RANK_MASK)); }
+
+private static ByteBuf batch(long stamp, int rank) {
         ByteBuf batch = Unpooled.buffer();
         var builder = new BatchBuilder();
         builder.begin(batch);
-        builder.rank((int) (stamp & OrderStamp.MAX_RANK));
+        builder.rank(rank);
         builder.append(NOW, null, null, Unpooled.EMPTY_BUFFER, 0);
         if (stamp == OrderStamp.NONE) {
             builder.finish();
@@ -57,7 +59,16 @@ class OrderStampTest {
                 .isEqualTo(stamp);
     }
 
-    @Test
+    @ParameterizedTest
+@ValueSource(ints = {127, 128, OrderStamp.MAX_RANK})
+void aHighRankTakesSevenBytes(int rank) {
+long round = OrderStamp.ofMillis(NOW);
+ByteBuf batch = batch(round, rank);
+assertThat(firstRecord(batch).orderStamp()).isEqualTo(round + rank);
+assertThat(batch.readableBytes() - batch(round).readableBytes()).isEqualTo(7);
+}
+
+@Test
     void batchesOfEarlierReleasesHaveNoStamp() {
         assertThat(firstRecord(batch(OrderStamp.NONE)).orderStamp()).isEqualTo(OrderStamp.NONE);
     }
@@ -65,6 +76,6 @@ class OrderStampTest {
     @Test
     void stampsRiseWhenTheClockGoesBack() {
         long first = OrderStamp.next(OrderStamp.NONE, NOW);
-        assertThat(OrderStamp.next(first, NOW - 5_000)).isGreaterThan(first + OrderStamp.MAX_RANK);
+        assertThat(OrderStamp.next(first, NOW - 5_000)).isGreaterThan(first + OrderStamp.RANK_MASK);
     }
 }

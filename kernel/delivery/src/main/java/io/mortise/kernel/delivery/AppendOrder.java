@@ -38,9 +38,9 @@ public final class AppendOrder {
         return issued;
     }
 
-    /** Makes all later stamps higher than one that another process has issued. */
+    /** Makes all later stamps higher than those of a round that another process has issued. */
     synchronized void advanceTo(long stamp) {
-        issued = Math.max(issued, stamp | OrderStamp.MAX_RANK);
+        issued = Math.max(issued, stamp + OrderStamp.MAX_RANK + 1);
     }
 
     synchronized PartitionOrder of(Topic topic, int index) {
@@ -58,7 +58,7 @@ public final class AppendOrder {
     /**
      * Returns the stamp of a new round. The caller must append or park each ticket without delay.
      */
-    synchronized long stamp(List<PartitionOrder.Ticket> tickets) {
+    synchronized long stamp(List<PartitionOrder.Ticket> tickets, int highestRank) {
         long stamp = OrderStamp.next(issued, clock.wallMillis());
         for (int i = 0; i < tickets.size(); i++) {
             PartitionOrder.Ticket ticket = tickets.get(i);
@@ -69,7 +69,7 @@ public final class AppendOrder {
             }
             ticket.enqueue(stamp);
         }
-        issued = stamp | OrderStamp.MAX_RANK;
+        issued = (stamp + highestRank + 1) | OrderStamp.RANK_MASK;
         return stamp;
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.delivery;
 
+import io.mortise.kernel.record.OrderStamp;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,13 +13,17 @@ import java.util.List;
  * Used on that loop.
  */
 final class AppendRound {
-    private final LoopTurn turn;
+    /** With this many batches, beginning them all again costs more than a header on each record. */
+private static final int MANY_BATCHES = 16;
+
+private final LoopTurn turn;
     private final AppendOrder order;
     private final List<PartitionWriter> writers = new ArrayList<>();
     private final List<PartitionOrder.Ticket> tickets = new ArrayList<>();
     private final ArrayDeque<Runnable> callbacks = new ArrayDeque<>();
     private final Runnable flushTask = this::flush;
     private long number;
+private int highestRank;
 
     AppendRound(LoopTurn turn, AppendOrder order) {
         this.turn = turn;
@@ -38,7 +43,14 @@ final class AppendRound {
         return number;
     }
 
-    /** Adds a writer that has opened a batch. */
+    /** Returns true if a record may have this rank. Otherwise the round must be flushed first. */
+boolean reserveRank(int rank) {
+boolean allowed = writers.size() < MANY_BATCHES ? rank < OrderStamp.RANK_MASK : rank <= OrderStamp.MAX_RANK;
+highestRank = allowed ? Math.max(highestRank, rank) : highestRank;
+return allowed;
+}
+
+/** Adds a writer that has opened a batch. */
     void add(PartitionWriter writer, PartitionOrder.Ticket ticket) {
         if (writers.isEmpty()) {
             turn.atEnd(flushTask);
@@ -52,7 +64,8 @@ final class AppendRound {
             return;
         }
         number++;
-        long stamp = order.stamp(tickets);
+        long stamp = order.stamp(tickets, highestRank);
+highestRank = 0;
         for (int i = 0; i < writers.size(); i++) {
             writers.get(i).submitOpenBatch(stamp);
         }

@@ -113,7 +113,7 @@ final class PartitionOrder {
         void enqueue(long roundStamp) {
             lock.lock();
             try {
-                stamp |= roundStamp;
+                stamp += roundStamp;
                 queued.add(this);
             } finally {
                 lock.unlock();

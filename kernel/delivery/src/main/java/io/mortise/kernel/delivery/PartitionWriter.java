@@ -146,7 +146,7 @@ final class PartitionWriter {
                 BatchBuilder.maxRecordBytes(
                         Math.max(0, keyLength), valueLength, headers.readableBytes());
         while ((open != null && builder.sizeBytes() + most > fullBytes)
-                || sequence.nextRank(round.number(), this) >= OrderStamp.MAX_RANK) {
+                || !round.reserveRank(sequence.nextRank(round.number(), this))) {
             round.flush();
         }
         rank = Math.max(rank, sequence.nextRank(round.number(), this));

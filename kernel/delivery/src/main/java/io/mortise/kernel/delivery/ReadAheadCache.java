@@ -30,7 +30,7 @@ private static final int MAX_SHARE_BYTES = 32 * 1024;
 private static final int ENTRY_OVERHEAD_BYTES = 300;
 
 /** Limits how long a record can still be read after compaction has removed it. */
-private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
+private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
 private final Clock clock;
 

@@ -180,7 +180,7 @@ public final class RecordView implements StoredMessage {
         ByteBuf out = Unpooled.buffer();
         BatchBuilder builder = new BatchBuilder();
         builder.begin(out, brokerBuilt ? BatchFormat.BROKER_BUILT : 0);
-        builder.rank((int) (orderStamp & OrderStamp.MAX_RANK));
+        builder.rank((int) (orderStamp & OrderStamp.RANK_MASK));
         builder.append(
                 timestampMillis,
                 Unpooled.wrappedBuffer(address().bytes()),

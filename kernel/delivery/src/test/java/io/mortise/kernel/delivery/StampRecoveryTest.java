@@ -52,6 +52,6 @@ class StampRecoveryTest {
         scheduler.runReady();
 
         assertThat(recovery).isCompleted();
-        assertThat(after.order().stamp(List.of())).isGreaterThan(before.issued());
+        assertThat(after.order().stamp(List.of(), 0)).isGreaterThan(before.issued());
     }
 }

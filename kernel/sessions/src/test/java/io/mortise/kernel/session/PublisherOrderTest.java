@@ -129,7 +129,7 @@ assertThat(logs.stream().mapToLong(it -> it.readBytes).sum() - before).isLessTha
             this.seed = seed;
             this.world = new World(seed);
             this.random = world.random;
-            world.topics.add("t0", 4);
+            world.topics.add("t0", seed % 3 == 0 ? 24 : 4);
             world.topics.add("t1", 1).answerNanos = random.nextInt(4) == 0 ? 300_000 : 0;
             for (int i = 0; i < PUBLISHERS; i++) {
                 publishers.add(world.connected("p" + i));
@@ -177,7 +177,7 @@ assertThat(logs.stream().mapToLong(it -> it.readBytes).sum() - before).isLessTha
                 int topic = random.nextInt(50) == 0 ? random.nextInt(6) : random.nextInt(2);
                 publishers
                         .get(publisher)
-                        .publish("t" + topic + "/" + random.nextInt(8), payload, qos);
+                        .publish("t" + topic + "/" + random.nextInt(64), payload, qos);
                 sent.add(payload);
                 if (qos == 0) {
                     sentAtQos0.add(payload);

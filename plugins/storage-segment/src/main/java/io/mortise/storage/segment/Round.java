@@ -80,6 +80,17 @@ final class Round {
     /** Appends to a log. Writer thread. */
     void append(SegmentLog log, int epoch, long base, long end, ByteBuffer batches)
             throws IOException {
+        // Other threads flush too, and would take a chunk that is staged meanwhile for written.
+        lock.lock();
+        try {
+            appendLocked(log, epoch, base, end, batches);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void appendLocked(SegmentLog log, int epoch, long base, long end, ByteBuffer batches)
+            throws IOException {
         log.requireHealthy();
         int bytes = batches.remaining();
         enlist(log);
@@ -128,22 +139,16 @@ final class Round {
         if (log.inRound) {
             return;
         }
-        lock.lock();
-        try {
-            log.roundBase = log.endOffset();
-            log.roundBytes = 0;
-            log.roundOwn = false;
-            log.inRound = true;
-            logs.add(log);
-        } finally {
-            lock.unlock();
-        }
+        log.roundBase = log.endOffset();
+        log.roundBytes = 0;
+        log.roundOwn = false;
+        log.inRound = true;
+        logs.add(log);
     }
 
     /** Large appends are not copied: they are written from the caller's buffer. */
     private void appendOwn(SegmentLog log, int epoch, long base, long end, ByteBuffer batches)
             throws IOException {
-        lock.lock();
         try {
             Extent extent;
             int position;
@@ -175,8 +180,6 @@ final class Round {
         } catch (IOException failure) {
             fail(failure);
             throw failure;
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.amqp;
 
-import io.mortise.spi.TenantId;
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,11 +10,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
+import io.mortise.spi.TenantId;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -174,18 +175,25 @@ class QueueSemanticsTest {
         assertThat(tags.poll(30, TimeUnit.SECONDS)).isEqualTo(2);
     }
 
-@Test
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-void publishersThatCreateTheSameTopicsAtOnceAreAllConfirmed() throws Exception {
-try (Connection other = broker.connect()) {
-List<Channel> channels = List.of(channel, other.createChannel());
-for (Channel each : channels) { each.confirmSelect(); }
-for (int i = 0; i < 20; i++) {
-channel.basicPublish("amq.topic", "new" + i + ".a", null, new byte[1]);
-while (broker.broker().broker().topics().find(TenantId.DEFAULT, "new" + i) == null) { Thread.onSpinWait(); }
-channels.getLast().basicPublish("amq.topic", "new" + i + ".b", null, new byte[1]);
-for (Channel each : channels) { assertThat(each.waitForConfirms(30_000)).isTrue(); }
-}
-}
-}
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void publishersThatCreateTheSameTopicsAtOnceAreAllConfirmed() throws Exception {
+        try (Connection other = broker.connect()) {
+            List<Channel> channels = List.of(channel, other.createChannel());
+            for (Channel each : channels) {
+                each.confirmSelect();
+            }
+            for (int i = 0; i < 20; i++) {
+                channel.basicPublish("amq.topic", "new" + i + ".a", null, new byte[1]);
+                while (broker.broker().broker().topics().find(TenantId.DEFAULT, "new" + i)
+                        == null) {
+                    Thread.onSpinWait();
+                }
+                channels.getLast().basicPublish("amq.topic", "new" + i + ".b", null, new byte[1]);
+                for (Channel each : channels) {
+                    assertThat(each.waitForConfirms(30_000)).isTrue();
+                }
+            }
+        }
+    }
 }

@@ -362,20 +362,18 @@ final class DelayedMessagesTest {
         create("t", Map.of("max.message.bytes", "5000"));
         try (var producer = producer(Map.of("linger.ms", 60_000, "compression.type", "gzip"))) {
             // The producer splits a batch that is too large, and sends the parts again.
-            producer.send(
-                    new ProducerRecord<>(
-                            "t", "k".repeat(200), "once"));
+            producer.send(new ProducerRecord<>("t", "k".repeat(200), "once"));
             var large = producer.send(record("t", "x".repeat(8000), DELAY, AN_HOUR));
             producer.flush();
             assertThatThrownBy(large::get).hasMessageContaining("max.message.bytes");
 
             // It cannot split off a tiny record, so both must fail instead of being sent for ever.
-var tiny = producer.send(new ProducerRecord<>("t", "s"));
-producer.send(record("t", "x".repeat(8000), DELAY, AN_HOUR));
-producer.flush();
-assertThatThrownBy(tiny::get).hasMessageContaining("max.message.bytes");
+            var tiny = producer.send(new ProducerRecord<>("t", "s"));
+            producer.send(record("t", "x".repeat(8000), DELAY, AN_HOUR));
+            producer.flush();
+            assertThatThrownBy(tiny::get).hasMessageContaining("max.message.bytes");
 
-var refused = producer.send(new ProducerRecord<>("t", "never"));
+            var refused = producer.send(new ProducerRecord<>("t", "never"));
             for (int i = 0; i <= 200; i++) {
                 producer.send(record("t", "", DELAY, AN_HOUR));
             }

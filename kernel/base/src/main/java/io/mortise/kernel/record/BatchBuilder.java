@@ -92,14 +92,15 @@ public final class BatchBuilder {
         long timestampDelta = timestampMillis - baseTimestamp;
         int valueLength = value == null ? -1 : value.readableBytes();
         boolean rankInHeader = rank >= OrderStamp.RANK_MASK;
-int allHeaders = rankInHeader ? headerCount + 1 : headerCount;
-int body =
+        int allHeaders = rankInHeader ? headerCount + 1 : headerCount;
+        int body =
                 1
                         + Varint.sizeOfLong(timestampDelta)
                         + Varint.sizeOfInt(count)
                         + sizeOfBytes(keyLength)
                         + sizeOfBytes(valueLength)
-                        + Varint.sizeOfInt(allHeaders) + (rankInHeader ? OrderStamp.RANK_HEADER.length + Short.BYTES : 0)
+                        + Varint.sizeOfInt(allHeaders)
+                        + (rankInHeader ? OrderStamp.RANK_HEADER.length + Short.BYTES : 0)
                         + headers.readableBytes();
         Varint.writeInt(out, body);
         out.writeByte(Math.min(rank, OrderStamp.RANK_MASK));
@@ -114,7 +115,9 @@ int body =
             out.writeBytes(value, value.readerIndex(), valueLength);
         }
         Varint.writeInt(out, allHeaders);
-if (rankInHeader) { out.writeBytes(OrderStamp.RANK_HEADER).writeShort(rank); }
+        if (rankInHeader) {
+            out.writeBytes(OrderStamp.RANK_HEADER).writeShort(rank);
+        }
         out.writeBytes(headers, headers.readerIndex(), headers.readableBytes());
         return count++;
     }

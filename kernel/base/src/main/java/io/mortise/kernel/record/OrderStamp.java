@@ -18,16 +18,16 @@ public final class OrderStamp {
     public static final long NONE = 0;
 
     /**
- * Ranks from this one on are stored in a header. The attributes' eighth bit stays clear, because
- * some Kafka clients decode them as a varint.
- */
-public static final int RANK_MASK = 0x7F;
+     * Ranks from this one on are stored in a header. The attributes' eighth bit stays clear,
+     * because some Kafka clients decode them as a varint.
+     */
+    public static final int RANK_MASK = 0x7F;
 
-/** The highest rank. A round with high ranks uses several values of the counter. */
-public static final int MAX_RANK = Short.MAX_VALUE;
+    /** The highest rank. A round with high ranks uses several values of the counter. */
+    public static final int MAX_RANK = Short.MAX_VALUE;
 
-/** The header {@code m.i} up to its value of two bytes. It is a record's first header. */
-static final byte[] RANK_HEADER = {6, 'm', '.', 'i', 4};
+    /** The header {@code m.i} up to its value of two bytes. It is a record's first header. */
+    static final byte[] RANK_HEADER = {6, 'm', '.', 'i', 4};
 
     private static final int RANK_BITS = 7;
     private static final int TIME_SHIFT = 20;

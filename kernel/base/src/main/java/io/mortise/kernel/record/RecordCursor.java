@@ -169,15 +169,16 @@ public final class RecordCursor {
 
     /** Returns the current record's {@link OrderStamp}. */
     public long orderStamp() {
-        return batchStamp == OrderStamp.NONE
-                ? OrderStamp.NONE
-                : batchStamp + rank(); }
+        return batchStamp == OrderStamp.NONE ? OrderStamp.NONE : batchStamp + rank();
+    }
 
-private int rank() {
-int rank = attributes() & OrderStamp.RANK_MASK;
-int value = headersIndex + OrderStamp.RANK_HEADER.length;
-return rank == OrderStamp.RANK_MASK && value + Short.BYTES <= recordEnd ? buffer.getShort(value) : rank;
-}
+    private int rank() {
+        int rank = attributes() & OrderStamp.RANK_MASK;
+        int value = headersIndex + OrderStamp.RANK_HEADER.length;
+        return rank == OrderStamp.RANK_MASK && value + Short.BYTES <= recordEnd
+                ? buffer.getShort(value)
+                : rank;
+    }
 
     /** Returns the highest timestamp of the batch. */
     public long batchMaxTimestamp() {

@@ -16,9 +16,11 @@ import java.util.concurrent.TimeUnit;
 class OrderStampTest {
     private static final long NOW = 1_800_000_000_000L;
 
-    private static ByteBuf batch(long stamp) { return batch(stamp, (int) (stamp & OrderStamp.RANK_MASK)); }
+    private static ByteBuf batch(long stamp) {
+        return batch(stamp, (int) (stamp & OrderStamp.RANK_MASK));
+    }
 
-private static ByteBuf batch(long stamp, int rank) {
+    private static ByteBuf batch(long stamp, int rank) {
         ByteBuf batch = Unpooled.buffer();
         var builder = new BatchBuilder();
         builder.begin(batch);
@@ -60,15 +62,15 @@ private static ByteBuf batch(long stamp, int rank) {
     }
 
     @ParameterizedTest
-@ValueSource(ints = {127, 128, OrderStamp.MAX_RANK})
-void aHighRankTakesSevenBytes(int rank) {
-long round = OrderStamp.ofMillis(NOW);
-ByteBuf batch = batch(round, rank);
-assertThat(firstRecord(batch).orderStamp()).isEqualTo(round + rank);
-assertThat(batch.readableBytes() - batch(round).readableBytes()).isEqualTo(7);
-}
+    @ValueSource(ints = {127, 128, OrderStamp.MAX_RANK})
+    void aHighRankTakesSevenBytes(int rank) {
+        long round = OrderStamp.ofMillis(NOW);
+        ByteBuf batch = batch(round, rank);
+        assertThat(firstRecord(batch).orderStamp()).isEqualTo(round + rank);
+        assertThat(batch.readableBytes() - batch(round).readableBytes()).isEqualTo(7);
+    }
 
-@Test
+    @Test
     void batchesOfEarlierReleasesHaveNoStamp() {
         assertThat(firstRecord(batch(OrderStamp.NONE)).orderStamp()).isEqualTo(OrderStamp.NONE);
     }

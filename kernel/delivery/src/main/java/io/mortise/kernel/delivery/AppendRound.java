@@ -3,6 +3,7 @@
 package io.mortise.kernel.delivery;
 
 import io.mortise.kernel.record.OrderStamp;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,16 +15,16 @@ import java.util.List;
  */
 final class AppendRound {
     /** With this many batches, beginning them all again costs more than a header on each record. */
-private static final int MANY_BATCHES = 16;
+    private static final int MANY_BATCHES = 16;
 
-private final LoopTurn turn;
+    private final LoopTurn turn;
     private final AppendOrder order;
     private final List<PartitionWriter> writers = new ArrayList<>();
     private final List<PartitionOrder.Ticket> tickets = new ArrayList<>();
     private final ArrayDeque<Runnable> callbacks = new ArrayDeque<>();
     private final Runnable flushTask = this::flush;
     private long number;
-private int highestRank;
+    private int highestRank;
 
     AppendRound(LoopTurn turn, AppendOrder order) {
         this.turn = turn;
@@ -44,13 +45,16 @@ private int highestRank;
     }
 
     /** Returns true if a record may have this rank. Otherwise the round must be flushed first. */
-boolean reserveRank(int rank) {
-boolean allowed = writers.size() < MANY_BATCHES ? rank < OrderStamp.RANK_MASK : rank <= OrderStamp.MAX_RANK;
-highestRank = allowed ? Math.max(highestRank, rank) : highestRank;
-return allowed;
-}
+    boolean reserveRank(int rank) {
+        boolean allowed =
+                writers.size() < MANY_BATCHES
+                        ? rank < OrderStamp.RANK_MASK
+                        : rank <= OrderStamp.MAX_RANK;
+        highestRank = allowed ? Math.max(highestRank, rank) : highestRank;
+        return allowed;
+    }
 
-/** Adds a writer that has opened a batch. */
+    /** Adds a writer that has opened a batch. */
     void add(PartitionWriter writer, PartitionOrder.Ticket ticket) {
         if (writers.isEmpty()) {
             turn.atEnd(flushTask);
@@ -65,7 +69,7 @@ return allowed;
         }
         number++;
         long stamp = order.stamp(tickets, highestRank);
-highestRank = 0;
+        highestRank = 0;
         for (int i = 0; i < writers.size(); i++) {
             writers.get(i).submitOpenBatch(stamp);
         }

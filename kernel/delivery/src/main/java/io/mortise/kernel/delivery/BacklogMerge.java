@@ -160,9 +160,10 @@ public final class BacklogMerge {
 
     /** Lets inputs look for their next record while the first one waits for a disk. */
     private static void findNextRecords(Collection<Input> inputs) {
-        long reads = 1 + inputs.stream().filter(Input::reading).count();
-        for (Input input : inputs) {
-            if (reads < MAX_CONCURRENT_READS && !input.exact && !input.reading()) {
+        List<Input> unknown = inputs.stream().filter(it -> !it.exact).toList();
+        long reads = 1 + unknown.stream().filter(Input::reading).count();
+        for (Input input : unknown) {
+            if (reads < MAX_CONCURRENT_READS && !input.reading()) {
                 input.step();
                 reads += input.reading() ? 1 : 0;
             }

@@ -82,8 +82,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     private CatchUpReader(Taker taker, Feed feed, CommitOrder order, long qos0Next) {
         this.taker = taker;
         this.feed = feed;
-        this.cursor =
-                new LogCursor(feed.owner(), feed.partition(), Visibility.COMMITTED, this);
+        this.cursor = new LogCursor(feed.owner(), feed.partition(), Visibility.COMMITTED, this);
         this.cuts = new CutWatch(feed.partition());
         this.order = order;
         this.qos0Next = qos0Next;

@@ -68,7 +68,7 @@ public final class LogCursor implements ReadCallback {
     private boolean cold;
 
     private @Nullable ReadAheadCache cache;
-private ReadAheadCache.@Nullable Lease readAhead;
+    private ReadAheadCache.@Nullable Lease readAhead;
 
     /** Reads on the loop of {@code turn}. */
     public LogCursor(
@@ -81,12 +81,12 @@ private ReadAheadCache.@Nullable Lease readAhead;
     }
 
     /** Creates a cursor that uses the {@link ReadAheadCache} if it reads committed records. */
-LogCursor(DeliveryLoop loop, Partition partition, Visibility sees, Reader reader) {
-this(loop.reader(), partition, sees, reader);
-this.cache = sees == Visibility.COMMITTED ? loop.services().readAhead() : null;
-}
+    LogCursor(DeliveryLoop loop, Partition partition, Visibility sees, Reader reader) {
+        this(loop.reader(), partition, sees, reader);
+        this.cache = sees == Visibility.COMMITTED ? loop.services().readAhead() : null;
+    }
 
-LogCursor(LogReader log, Partition partition, Visibility sees, Reader reader) {
+    LogCursor(LogReader log, Partition partition, Visibility sees, Reader reader) {
         this.log = log;
         this.partition = partition;
         this.sees = sees;
@@ -119,7 +119,8 @@ LogCursor(LogReader log, Partition partition, Visibility sees, Reader reader) {
     }
 
     /** Called by a reader that stops at {@code offset} in the batches it got last. */
-    void keepRest(FetchedBatches batches, long offset) { if (cache != null && cold && !closed) {
+    void keepRest(FetchedBatches batches, long offset) {
+        if (cache != null && cold && !closed) {
             cold = false;
             readAhead = cache.put(partition, batches, offset);
         }
@@ -153,10 +154,10 @@ LogCursor(LogReader log, Partition partition, Visibility sees, Reader reader) {
             discardReadAhead();
             cached = log.poll(partition, offset, maxBytes, sees);
         }
-if (cached == null && cache != null) {
-readAhead = cache.find(partition, offset);
-cached = readAhead == null ? null : readAhead.read(partition, offset);
-}
+        if (cached == null && cache != null) {
+            readAhead = cache.find(partition, offset);
+            cached = readAhead == null ? null : readAhead.read(partition, offset);
+        }
         if (cached == null) {
             reading = true;
             asked = offset;

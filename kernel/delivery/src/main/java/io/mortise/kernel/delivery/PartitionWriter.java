@@ -4,7 +4,6 @@
 package io.mortise.kernel.delivery;
 
 import io.mortise.kernel.record.BatchBuilder;
-import io.mortise.kernel.record.OrderStamp;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AckLevel;

@@ -96,12 +96,17 @@ final class TopicRoutes implements Topics.TopicListener {
     }
 
     /** A topic that another loop is creating can be found before its logs accept appends. */
-private void whenOpen(TopicRoute route, Topic topic, boolean catchAll, Publishing who) {
-if (topic.opened().toCompletableFuture().isDone()) { ready(route, topic, catchAll); }
-else { topic.opened().whenCompleteAsync((_, _) -> created(route, catchAll, who, topic, null), turn.loop()); }
-}
+    private void whenOpen(TopicRoute route, Topic topic, boolean catchAll, Publishing who) {
+        if (topic.opened().toCompletableFuture().isDone()) {
+            ready(route, topic, catchAll);
+        } else {
+            topic.opened()
+                    .whenCompleteAsync(
+                            (_, _) -> created(route, catchAll, who, topic, null), turn.loop());
+        }
+    }
 
-private void ready(TopicRoute route, Topic topic, boolean catchAll) {
+    private void ready(TopicRoute route, Topic topic, boolean catchAll) {
         PartitionWriter[] of = writers.get(topic.id());
         if (of == null || of.length != topic.partitionCount()) {
             of = new PartitionWriter[topic.partitionCount()];

@@ -94,26 +94,29 @@ class PublisherOrderTest {
     }
 
     @Test
-void returningSessionsShareWhatTheyReadFromTheDisk() {
-List<MemoryPartition> logs = world.topics.add("t", 8).partitions();
-for (int i = 0; i < 10; i++) {
-Client client = world.connected("c" + i, false, 3600, 1);
-client.subscribe("#", 1);
-client.close(Session.End.NORMAL);
-}
-Client publisher = world.connected("p");
-World.numbers(0, 400).forEach(it -> publisher.publish("t/" + it, it, 1));
-world.run(100);
-world.evict("t");
-long before = logs.stream().mapToLong(it -> it.readBytes).sum();
-List<Client> clients = World.numbers(0, 10).stream().map(it -> world.connected("c" + it, false, 3600, 1)).toList();
-world.run(3_000);
-assertThat(clients).allMatch(it -> it.payloads().equals(World.numbers(0, 400)));
-// The log has about 8 KB.
-assertThat(logs.stream().mapToLong(it -> it.readBytes).sum() - before).isLessThan(30_000);
-}
+    void returningSessionsShareWhatTheyReadFromTheDisk() {
+        List<MemoryPartition> logs = world.topics.add("t", 8).partitions();
+        for (int i = 0; i < 10; i++) {
+            Client client = world.connected("c" + i, false, 3600, 1);
+            client.subscribe("#", 1);
+            client.close(Session.End.NORMAL);
+        }
+        Client publisher = world.connected("p");
+        World.numbers(0, 400).forEach(it -> publisher.publish("t/" + it, it, 1));
+        world.run(100);
+        world.evict("t");
+        long before = logs.stream().mapToLong(it -> it.readBytes).sum();
+        List<Client> clients =
+                World.numbers(0, 10).stream()
+                        .map(it -> world.connected("c" + it, false, 3600, 1))
+                        .toList();
+        world.run(3_000);
+        assertThat(clients).allMatch(it -> it.payloads().equals(World.numbers(0, 400)));
+        // The log has about 8 KB.
+        assertThat(logs.stream().mapToLong(it -> it.readBytes).sum() - before).isLessThan(30_000);
+    }
 
-/** Publishers on several loops, with one clean and one persistent subscriber. */
+    /** Publishers on several loops, with one clean and one persistent subscriber. */
     private static final class Scenario {
         private final int seed;
         private final World world;

@@ -61,7 +61,11 @@ public final class DeliveryWarnings {
         }
         if (source.name().equals(Exchange.AMQ_TOPIC)) {
             warn(
-                    "A binding of amq.topic to '{}' in vhost '{}' gets messages from AMQP clients only, as copies that MQTT subscribers of '#' also see. To avoid both, bind a classic or quorum queue with a key that begins with a literal word and has '#' only at its end", binding.destination());
+                    "A binding of amq.topic to '{}' in vhost '{}' gets messages from AMQP clients"
+                        + " only, as copies that MQTT subscribers of '#' also see. To avoid both,"
+                        + " bind a classic or quorum queue with a key that begins with a literal"
+                        + " word and has '#' only at its end",
+                    binding.destination());
         } else if (source.type() == ExchangeType.DELAYED_MESSAGE) {
             warn(
                     "A binding of a delayed exchange to '{}' in vhost '{}' applies when a message"

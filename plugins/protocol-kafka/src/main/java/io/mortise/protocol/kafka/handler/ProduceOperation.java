@@ -239,9 +239,11 @@ final class ProduceOperation implements Runnable {
                     .schedule(
                             () -> admit(delayed, asked), BUSY_RETRY_MILLIS, TimeUnit.MILLISECONDS);
         } else {
-refuse(refusal);
-if (refusal.reason() == Reason.TOO_LARGE && delayed.isInseparable()) { answer.setErrorCode(Errors.INVALID_RECORD.code()); }
-appendRest();
+            refuse(refusal);
+            if (refusal.reason() == Reason.TOO_LARGE && delayed.isInseparable()) {
+                answer.setErrorCode(Errors.INVALID_RECORD.code());
+            }
+            appendRest();
         }
     }
 

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.kafka.mapping;
 
-import java.util.IntSummaryStatistics;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.HeldMessage;
@@ -24,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -39,15 +39,15 @@ public final class DelayedBatch {
     private static final int MOST_RECORDS_AND_HEADERS = 500_000;
 
     /** Kafka's Java producer does not split records of fewer bytes off a large one. */
-private static final int MIN_SPLIT_BYTES = 128;
+    private static final int MIN_SPLIT_BYTES = 128;
 
-private final Topic topic;
+    private final Topic topic;
     private final int partition;
     private final long producerId;
     private final short producerEpoch;
     private final boolean transactional;
     private final ByteBuffer rest;
-private final boolean inseparable;
+    private final boolean inseparable;
     private final List<HeldMessage> delayed;
     private final HeldMessages.@Nullable Once once;
 
@@ -56,8 +56,9 @@ private final boolean inseparable;
             int partition,
             RecordBatch batch,
             ByteBuffer rest,
-            List<HeldMessage> delayed, boolean inseparable) {
-this.inseparable = inseparable;
+            List<HeldMessage> delayed,
+            boolean inseparable) {
+        this.inseparable = inseparable;
         this.topic = topic;
         this.partition = partition;
         this.producerId = batch.producerId();
@@ -97,8 +98,8 @@ this.inseparable = inseparable;
         List<Record> prompt = new ArrayList<>();
         List<HeldMessage> delayed = new ArrayList<>();
         var sizes = new IntSummaryStatistics();
-for (Record record : batch) {
-sizes.accept(record.sizeInBytes());
+        for (Record record : batch) {
+            sizes.accept(record.sizeInBytes());
             long due = DelayHeaders.dueMillis(record.headers(), topicDelay, nowMillis);
             if (due == DelayHeaders.AT_ONCE) {
                 prompt.add(record);
@@ -110,11 +111,17 @@ sizes.accept(record.sizeInBytes());
             return null;
         }
         ByteBuffer rest = prompt.isEmpty() ? emptied(batch, nowMillis) : with(batch, prompt);
-        boolean inseparable = sizes.getCount() > 1 && sizes.getSum() - sizes.getMax() < MIN_SPLIT_BYTES;
-return new DelayedBatch(topic, partition, batch, rest, delayed, inseparable); }
+        boolean inseparable =
+                sizes.getCount() > 1 && sizes.getSum() - sizes.getMax() < MIN_SPLIT_BYTES;
+        return new DelayedBatch(topic, partition, batch, rest, delayed, inseparable);
+    }
 
-/** Returns true if a producer would answer MESSAGE_TOO_LARGE by sending the same batch again. */
-public boolean isInseparable() { return inseparable; }
+    /**
+     * Returns true if a producer would answer MESSAGE_TOO_LARGE by sending the same batch again.
+     */
+    public boolean isInseparable() {
+        return inseparable;
+    }
 
     /** Without its delay: whoever copies the record elsewhere would have it wait again. */
     private static HeldMessage message(Record record, long dueMillis) {

@@ -18,6 +18,7 @@ import io.mortise.spi.testing.VolatileFileLayer.Operation;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 

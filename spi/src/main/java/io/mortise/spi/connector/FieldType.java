@@ -48,7 +48,9 @@ public record FieldType(Kind kind, int precision, int scale, boolean array, bool
         /** Any JSON value. */
         JSON,
         /** A string that contains JSON. */
-        JSON_TEXT
+        JSON_TEXT,
+        /** An update removed the field from its document. A sink must not keep the stored value. */
+        REMOVED
     }
 
     /** Returns a type without parameters. */

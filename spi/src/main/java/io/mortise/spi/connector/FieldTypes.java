@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
@@ -44,18 +45,23 @@ public final class FieldTypes {
     private final Map<List<String>, FieldType> byPath;
     private final Map<String, FieldType> topLevel;
     private final List<String> unchanged;
+    private final List<String> removed;
 
     /** Creates types from the paths of fields, in the map's order. */
     public FieldTypes(Map<List<String>, FieldType> byPath) {
         this.byPath = Collections.unmodifiableMap(new LinkedHashMap<>(byPath));
         Map<String, FieldType> named = new LinkedHashMap<>();
+        List<String> absent = new ArrayList<>();
         byPath.forEach(
                 (path, type) -> {
-                    if (path.size() == 1) {
+                    if (path.size() == 1 && type.kind() == FieldType.Kind.REMOVED) {
+                        absent.add(path.getFirst());
+                    } else if (path.size() == 1) {
                         named.put(path.getFirst(), type);
                     }
                 });
         this.topLevel = Collections.unmodifiableMap(named);
+        this.removed = List.copyOf(absent);
         this.unchanged =
                 named.entrySet().stream()
                         .filter(it -> it.getValue().unchanged())
@@ -68,7 +74,7 @@ public final class FieldTypes {
         return byPath;
     }
 
-    /** Returns the types of the value's own fields by name. */
+    /** Returns the types of the value's own fields by name, without the {@link #removed} ones. */
     public Map<String, FieldType> topLevel() {
         return topLevel;
     }
@@ -76,6 +82,11 @@ public final class FieldTypes {
     /** Returns the names of the top-level fields that are {@link FieldType#unchanged}. */
     public List<String> unchanged() {
         return unchanged;
+    }
+
+    /** Returns the names of the top-level fields that are {@link FieldType.Kind#REMOVED}. */
+    public List<String> removed() {
+        return removed;
     }
 
     /** Returns the types inside a field. */

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import org.jspecify.annotations.Nullable;
+import org.postgresql.util.HStoreConverter;
 import org.postgresql.util.PGInterval;
 
 import java.math.BigDecimal;
@@ -33,6 +34,7 @@ enum Comparison {
     ARRAY("_.*|json|array"),
     OFFSET_TIME(".*"),
     INTERVAL(".*"),
+    HSTORE(".*"),
     POINT(".*"),
     GEOMETRY(".*");
 
@@ -77,6 +79,11 @@ enum Comparison {
                             .toString();
             case INTERVAL -> new PGInterval(text).getValue();
             case JSON, ARRAY -> json(MAPPER.readTree(text));
+            case HSTORE ->
+                    json(
+                            text.startsWith("{")
+                                    ? MAPPER.readTree(text)
+                                    : MAPPER.valueToTree(HStoreConverter.fromString(text)));
             case POINT ->
                     text.startsWith("{")
                             ? "("

@@ -13,6 +13,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -350,5 +351,225 @@ class DatabasePipelinesTest {
                 "2023-11-14 22:13:20.123|1970-01-01 00:01:00");
         pipelines.awaitRejected("epochs", 1);
         assertThat(lastRejected("epochs")).contains("TimestampConverter");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFieldThatIsRemovedFromADocumentBecomesNull(boolean debezium) throws Exception {
+        String name = "removed_" + debezium;
+        var documents = pipelines.mongo().collection(name);
+        documents.insertOne(BsonDocument.parse("{_id: 1, a: 'a', b: 'b', c: 'c'}"));
+        String topic = name;
+        if (debezium) {
+            topic = pipelines.capture(Store.MONGODB, name);
+        } else {
+            pipelines.broker.topic(name, 1);
+            pipelines.connector(
+                    name,
+                    Store.MONGODB,
+                    "",
+                    "type=source",
+                    "collection=" + name,
+                    "topic=" + name,
+                    "startup.mode=copy_existing",
+                    "publish.full.document.only=true");
+        }
+        for (String missing : List.of("keep", "clear")) {
+            String table = name + missing;
+            postgres(
+                    "CREATE TABLE "
+                            + table
+                            + " (_id int PRIMARY KEY, a text, b text, c text, own text, filled text"
+                            + " DEFAULT '!')",
+                    "INSERT INTO " + table + " (_id, own) VALUES (1, '+')");
+            pipelines.connector(
+                    table,
+                    Store.POSTGRESQL,
+                    topic,
+                    "table.name.format=" + table,
+                    "pk.mode=record_value",
+                    "pk.fields=_id",
+                    "missing.fields=" + missing,
+                    "transforms=t",
+                    "transforms.t.type=Cast",
+                    "transforms.t.spec=a:string");
+        }
+        String query = "SELECT concat(a, b, c, own, filled) FROM " + name;
+        pipelines.awaitRows(Store.POSTGRESQL, query + "keep", "abc+!");
+        documents.updateOne(new BsonDocument(), BsonDocument.parse("{$unset: {a: 1}}"));
+        pipelines.awaitRows(Store.POSTGRESQL, query + "keep", "bc+!");
+        documents.replaceOne(new BsonDocument(), BsonDocument.parse("{c: 'C'}"));
+        pipelines.awaitRows(Store.POSTGRESQL, query + "clear", "C!");
+    }
+
+    @Test
+    void arrayElementsAreRoundedOnlyOnRequest() throws Exception {
+        pipelines.broker.topic("elements", 1);
+        for (String value :
+                List.of(
+                        "{'n':[[1.5],[1.239]]}",
+                        "{'r':[16777217]}",
+                        "{'t':['10:00:00.26']}",
+                        "{'n':[1.230,null,'NaN'],'r':[0.1,-0.0],'t':['10:00:00.50']}")) {
+            pipelines.broker.produce("elements", null, value.replace('\'', '"'));
+        }
+        for (boolean round : List.of(false, true)) {
+            String table = "round_" + round;
+            postgres("CREATE TABLE " + table + " (n numeric(10,2)[], r real[], t time(1)[])");
+            pipelines.connector(
+                    table,
+                    Store.POSTGRESQL,
+                    "elements",
+                    "table.name.format=" + table,
+                    "insert.mode=insert",
+                    "errors.tolerance=all",
+                    "round.values=" + round);
+        }
+        pipelines.awaitRows(
+                Store.POSTGRESQL,
+                "SELECT concat(n, r, t) FROM round_false",
+                "{1.23,NULL,NaN}{0.1,-0}{10:00:00.5}");
+        pipelines.awaitRejected("round_false", 3);
+        assertThat(lastRejected("round_false")).contains("all digits of an element");
+        pipelines.awaitRows(Store.POSTGRESQL, "SELECT count(*) FROM round_true", "4");
+    }
+
+    private void poll(Store store, String table) throws Exception {
+        pipelines.broker.topic(table, 1);
+        pipelines.connector(
+                table,
+                store,
+                "",
+                "type=source",
+                "table.whitelist=" + table,
+                "timestamp.delay.interval.ms=0");
+    }
+
+    @Test
+    void pollingTellsJsonNullFromSqlNull() throws Exception {
+        postgres(
+                "CREATE TABLE nulls (id int PRIMARY KEY, j jsonb)",
+                "INSERT INTO nulls VALUES (1, 'null'), (2, NULL), (3, '\"null\"')");
+        poll(Store.POSTGRESQL, "nulls");
+        pipelines.connector(
+                "nulls-sql",
+                Store.POSTGRESQL,
+                "nulls",
+                "table.name.format=nulls_copy",
+                "pk.fields=id",
+                "auto.create=true");
+        pipelines.awaitRows(
+                Store.POSTGRESQL,
+                "SELECT coalesce(jsonb_typeof(j), 'absent') FROM nulls_copy ORDER BY id",
+                "null",
+                "absent",
+                "string");
+    }
+
+    @Test
+    void pollingKeepsTheZeroDatesOfMySql() throws Exception {
+        pollZeroDates(Store.MYSQL, "zeros_mysql");
+    }
+
+    @Test
+    @Tag("deep")
+    void pollingKeepsTheZeroDatesOfMariaDb() throws Exception {
+        pollZeroDates(Store.MARIADB, "zeros_mariadb");
+    }
+
+    private void pollZeroDates(Store store, String table) throws Exception {
+        pipelines.execute(
+                store,
+                "CREATE TABLE "
+                        + table
+                        + " (id int PRIMARY KEY, a date, b date, c datetime, d datetime, e"
+                        + " timestamp NULL, f date)",
+                "INSERT INTO "
+                        + table
+                        + " VALUES (1, 0, '2026-00-05', 0, '2026-03-00 10:00', 0, NULL)");
+        poll(store, table);
+        assertThat(pipelines.broker.read(table, 1).getFirst().value().replace('"', '\''))
+                .isEqualTo(
+                        "{'id':1,'a':'0000-00-00','b':'2026-00-05','c':'0000-00-00T00:00:00',"
+                                + "'d':'2026-03-00T10:00:00','e':'0000-00-00T00:00:00Z','f':null}");
+    }
+
+    @Test
+    void aNestedArrayWithSchemasStopsTheConnector() throws Exception {
+        String row =
+                "'{1,NULL}', '{2}', '{3}', '{0.5}', '{1.5}', '{t}', '{a}', '{b}', ARRAY[noise()])";
+        postgres(
+                "CREATE TABLE nested (id int PRIMARY KEY, a int[] DEFAULT '{}', b int2[], c int8[],"
+                        + " d real[], e float8[], f bool[], g char[], h varchar[], i text[])",
+                "INSERT INTO nested VALUES (1, " + row);
+        String topic = pipelines.capture(Store.POSTGRESQL, "nested", "schemas.enable=true");
+        pipelines.broker.read(topic, 1);
+        postgres("UPDATE nested SET a = a");
+        var records = pipelines.broker.read(topic, 2);
+        assertThat(records)
+                .extracting(it -> it.value().replace('"', '\''))
+                .allSatisfy(
+                        it ->
+                                assertThat(it)
+                                        .contains(
+                                                "'a':[1,null],'b':[2],'c':[3],'d':[0.5],'e':[1.5]",
+                                                "'f':[true],'g':['a'],'h':['b']"));
+        assertThat(records.getLast().value()).contains("[\"__debezium_unavailable_value\"]");
+        postgres("UPDATE nested SET a = '{{1},{2}}'");
+        pipelines.broker.awaitState("nested", "FAILED");
+        assertThat(pipelines.broker.status("nested").toString()).contains("several dimensions");
+    }
+
+    @Test
+    void theUncopiedRowsOfAnAddedTableAreReported() throws Exception {
+        for (String table : List.of("early", "late")) {
+            postgres(
+                    "CREATE TABLE " + table + " (id int PRIMARY KEY)",
+                    "INSERT INTO " + table + " VALUES (1)");
+        }
+        pipelines.broker.topic("early.public.late", 1);
+        pipelines.broker.read(pipelines.capture(Store.POSTGRESQL, "early"), 1);
+        pipelines.broker.request(
+                "PATCH",
+                "/connectors/early",
+                "{\"settings\":{\"table.include.list\":\"public.early,public.late\"}}");
+        pipelines.awaitRejected("early", 1);
+        assertThat(lastRejected("early"))
+                .contains("(public.late was added to table.include.list)", "snapshot.mode=always");
+        pipelines.broker.request(
+                "PATCH", "/connectors/early", "{\"settings\":{\"snapshot.mode\":\"always\"}}");
+        assertThat(pipelines.broker.read("early.public.late", 1).getFirst().value())
+                .isEqualTo("{\"id\":1}");
+    }
+
+    @Test
+    void withoutSourceTypesMongoDbKeepsTheTypesOfJson() throws Exception {
+        postgres(
+                "CREATE TABLE untyped (id bigint PRIMARY KEY, day date, raw bytea)",
+                "INSERT INTO untyped VALUES (1, '2026-03-29', '\\x00ff')");
+        poll(Store.POSTGRESQL, "untyped");
+        pipelines.connector("untyped-mongo", Store.MONGODB, "untyped", "source.types=false");
+        awaitField("untyped", "day", "2026-03-29");
+        assertThat(pipelines.mongo().collection("untyped").find().first())
+                .containsAllEntriesOf(BsonDocument.parse("{id: 1, raw: 'AP8='}"));
+    }
+
+    @Tag("deep")
+    @ParameterizedTest
+    @ValueSource(strings = {"inet4", "inet6"})
+    void anAddressColumnOfMariaDbStopsChangeCapture(String type) throws Exception {
+        String table = "hosts_" + type;
+        pipelines.execute(
+                Store.MARIADB,
+                "CREATE TABLE " + table + " (id int PRIMARY KEY)",
+                "INSERT INTO " + table + " VALUES (1)");
+        try {
+            pipelines.broker.read(pipelines.capture(Store.MARIADB, table), 1);
+            pipelines.execute(Store.MARIADB, "ALTER TABLE " + table + " ADD address " + type);
+            pipelines.broker.awaitState(table, "FAILED");
+            assertThat(pipelines.broker.status(table).toString()).contains("inet4 and inet6");
+        } finally {
+            pipelines.execute(Store.MARIADB, "DROP TABLE " + table);
+        }
     }
 }

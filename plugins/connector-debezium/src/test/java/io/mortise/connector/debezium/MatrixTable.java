@@ -27,11 +27,14 @@ final class MatrixTable {
     private final List<Column> columns = new ArrayList<>();
     private int rows;
 
-    MatrixTable(Store store, String name) throws IOException {
+    MatrixTable(Store store, String name, boolean capture) throws IOException {
         this.name = name;
         load(store == Store.POSTGRESQL ? "postgresql" : "mysql");
         if (store == Store.MARIADB) {
             load("mariadb");
+            if (!capture) {
+                load("mariadb-polled");
+            }
         }
     }
 

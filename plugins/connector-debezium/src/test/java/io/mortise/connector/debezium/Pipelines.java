@@ -107,6 +107,7 @@ final class Pipelines implements AutoCloseable {
         server.start();
         server.execute(
                 """
+                CREATE EXTENSION hstore;
                 CREATE TYPE mood AS ENUM ('good', 'bad');
                 CREATE TYPE pair AS (n int, note text);
                 CREATE DOMAIN price AS numeric(10,2);

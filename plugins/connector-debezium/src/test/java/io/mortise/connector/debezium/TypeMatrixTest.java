@@ -102,7 +102,7 @@ class TypeMatrixTest {
 
     private void copyTable(Store source, boolean capture) throws Exception {
         String name = (capture ? "captured_" : "polled_") + source.name().toLowerCase(Locale.ROOT);
-        var table = new MatrixTable(source, name);
+        var table = new MatrixTable(source, name, capture);
         pipelines.execute(source, table.create());
         pipelines.execute(source, table.inserts());
         String topic = name;
@@ -130,6 +130,9 @@ class TypeMatrixTest {
         pipelines.execute(
                 source, "UPDATE " + name + " SET revision = 1000 WHERE id = " + ORDINARY_ROW);
         assertCopies(source, name, table.comparisons());
+        // Change capture of MariaDB parses the definitions of all tables, and would fail at inet4.
+        pipelines.deleteConnectors();
+        pipelines.execute(source, "DROP TABLE " + name);
     }
 
     @Test
@@ -297,7 +300,9 @@ class TypeMatrixTest {
                                         copy,
                                         source,
                                         id.equals(ORDINARY_ROW));
-                        if (!fault.isEmpty()) {
+                        // MariaDB has no negative zero.
+                        if (!fault.isEmpty()
+                                && !(sink == Store.MARIADB && fault.equals("-0.0 became 0.0"))) {
                             faults.add(
                                     "%s row %s %s: %s".formatted(sink, id, column.getKey(), fault));
                         }

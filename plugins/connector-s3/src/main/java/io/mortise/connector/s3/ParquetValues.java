@@ -89,7 +89,7 @@ final class ParquetValues {
                         || new BigDecimal(value, new MathContext(exact.precision()))
                                         .compareTo(exact)
                                 == 0);
-        return value;
+        return value == 0 && member.asText().startsWith("-") ? -0.0 : value;
     }
 
     static Binary decimal(JsonNode member, int precision, int scale) {

@@ -38,8 +38,8 @@ final class RecordValues {
     /** A JSON object whose numbers keep their digits. */
     static JsonNode object(SinkRecord record) throws UnfitException {
         JsonNode value;
-        try {
-            value = READER.readTree(bytes(record));
+        try (var parser = new SignedZeroParser(READER.createParser(bytes(record)))) {
+            value = READER.readTree(parser);
         } catch (IOException | NumberFormatException malformed) {
             throw noJson(malformed);
         }

@@ -34,7 +34,10 @@ final class TypeChange {
         return new TypeChange(side, types -> types.move(newPath));
     }
 
-    /** Drops the types of fields whose values are replaced. An unchanged field stays marked. */
+    /**
+     * Drops the types of fields whose values are replaced. Unchanged and removed fields stay
+     * marked.
+     */
     static TypeChange drop(Side side, Collection<String> fields) {
         return new TypeChange(
                 side,
@@ -42,6 +45,8 @@ final class TypeChange {
                         types.move(
                                 path ->
                                         fields.contains(path.getFirst())
+                                                        && !types.removed()
+                                                                .contains(path.getFirst())
                                                         && !types.unchanged()
                                                                 .contains(path.getFirst())
                                                 ? List.of()
@@ -53,6 +58,9 @@ final class TypeChange {
         return new TypeChange(
                 side,
                 types -> {
+                    if (types.removed().contains(field)) {
+                        return types;
+                    }
                     var all = new LinkedHashMap<>(types.byPath());
                     all.put(List.of(field), FieldType.of(kind));
                     return new FieldTypes(all);

@@ -29,6 +29,17 @@ public final class Failures {
                             true,
                             "or what answers there is no MySQL"),
                     new Known(
+                            "Failed to properly convert data value for .* of type _",
+                            false,
+                            "an array with several dimensions, or a large one that an update left"
+                                + " unchanged, needs schemas.enable=false; or leave the column out"
+                                + " with column.exclude.list"),
+                    new Known(
+                            "(?s)DDL statement couldn't be parsed.*\\sinet[46]\\b",
+                            false,
+                            "change capture does not support MariaDB's inet4 and inet6: change the"
+                                    + " type of the column, or poll with connector-jdbc"),
+                    new Known(
                             "Failed to properly convert data value",
                             false,
                             "leave the column out with column.exclude.list, or set"

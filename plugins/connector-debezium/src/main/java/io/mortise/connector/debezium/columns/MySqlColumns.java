@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.debezium.columns;
 
+import io.debezium.data.Uuid;
 import io.debezium.spi.converter.CustomConverter;
 import io.debezium.spi.converter.RelationalColumn;
 import io.debezium.time.IsoDate;
@@ -14,6 +15,7 @@ import io.mortise.spi.connector.FieldType.Kind;
 import org.apache.kafka.connect.data.SchemaBuilder;
 
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.sql.Timestamp;
 import java.sql.Types;
 import java.time.Duration;
@@ -25,10 +27,12 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.UUID;
 import java.util.function.Function;
 
 /** Converts the columns of MySQL and MariaDB whose values Debezium would change. */
@@ -71,6 +75,11 @@ public final class MySqlColumns implements CustomConverter<SchemaBuilder, Relati
                                 converter(column, "00:00:00Z", MySqlColumns::time));
                 default -> {}
             }
+        }
+        if (type.equals("UUID")) {
+            registration.register(
+                    Uuid.builder(),
+                    converter(column, new UUID(0, 0).toString(), MySqlColumns::uuid));
         }
         if (!modes.literals()) {
             return;
@@ -141,6 +150,15 @@ public final class MySqlColumns implements CustomConverter<SchemaBuilder, Relati
                         duration.isNegative() ? "-" : "",
                         size.toHours(),
                         clock.substring(2));
+    }
+
+    /** MariaDB's binary log omits trailing zero bytes, and Debezium would add them at the front. */
+    private static String uuid(Object value) {
+        if (value instanceof byte[] bytes) {
+            ByteBuffer padded = ByteBuffer.wrap(Arrays.copyOf(bytes, 2 * Long.BYTES));
+            return new UUID(padded.getLong(), padded.getLong()).toString();
+        }
+        return value.toString();
     }
 
     private static String bits(Object value) {

@@ -87,6 +87,8 @@ public final class PostgresColumns implements CustomConverter<SchemaBuilder, Rel
                                 ? modes.placeholder()
                                 : mapping.convert.apply(value);
                     });
+        } else if (!modes.literals()) {
+            SchemaArrays.register(column, modes.placeholder(), registration);
         }
     }
 

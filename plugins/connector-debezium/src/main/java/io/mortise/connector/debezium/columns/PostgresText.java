@@ -33,6 +33,9 @@ final class PostgresText {
 
     /** Returns a JSON number, or a JSON string for what is not finite. */
     static String number(String text) {
+        if (text.equals("-0")) {
+            return "-0.0"; // JSON parsers read -0 as the integer 0.
+        }
         return NOT_FINITE.contains(text) ? quoted(text) : text;
     }
 

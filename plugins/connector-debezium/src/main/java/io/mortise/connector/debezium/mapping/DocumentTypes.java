@@ -29,7 +29,10 @@ final class DocumentTypes {
     private final List<String> path = new ArrayList<>();
     private boolean complete = true;
 
-    DocumentTypes(BsonDocument document) {
+    /**
+     * Also marks the fields that an update has {@code removed}, unless the document has them again.
+     */
+    DocumentTypes(BsonDocument document, List<String> removed) {
         document.forEach(
                 (name, value) -> {
                     FieldType.Kind kind = kind(value);
@@ -39,6 +42,11 @@ final class DocumentTypes {
                         findLongs(name, value);
                     }
                 });
+        for (String name : removed) {
+            if (!document.containsKey(name) && types.size() < FieldTypes.MAX_FIELDS) {
+                types.put(List.of(name), FieldType.of(FieldType.Kind.REMOVED));
+            }
+        }
     }
 
     private static FieldType.@Nullable Kind kind(BsonValue value) {

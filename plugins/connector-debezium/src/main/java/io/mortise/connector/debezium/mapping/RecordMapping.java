@@ -86,7 +86,8 @@ public final class RecordMapping {
             if (unwrap) {
                 return switch (after) {
                     case null -> null;
-                    case String text -> document(BsonDocument.parse(text), headers);
+                    case String text ->
+                            document(BsonDocument.parse(text), removedFields(change), headers);
                     default -> json(row, after, unchanged);
                 };
             }
@@ -95,9 +96,16 @@ public final class RecordMapping {
         return json(record.valueSchema(), record.value(), List.of());
     }
 
+    private static List<String> removedFields(Struct change) {
+        Struct update = change.getStruct("updateDescription");
+        List<String> names = update == null ? null : update.getArray("removedFields");
+        return names == null ? List.of() : names;
+    }
+
     /** Writes relaxed extended JSON, in which numbers are plain numbers. */
-    private static byte[] document(BsonDocument document, List<Header> headers) {
-        var declared = new DocumentTypes(document);
+    private static byte[] document(
+            BsonDocument document, List<String> removed, List<Header> headers) {
+        var declared = new DocumentTypes(document, removed);
         headers.addAll(declared.headers());
         return (declared.complete() ? document.toJson() : document.toJson(CANONICAL))
                 .getBytes(UTF_8);

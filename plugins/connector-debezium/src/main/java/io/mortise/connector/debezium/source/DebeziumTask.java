@@ -20,6 +20,8 @@ import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,6 +33,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Runs a task of Debezium's, which reads with threads of its own and keeps a bounded queue. */
 final class DebeziumTask implements SourceTask {
+    private static final Logger LOG = LoggerFactory.getLogger(DebeziumTask.class);
+
     private final Database database;
     private final Drivers drivers;
     private final TaskContext context;
@@ -42,7 +46,7 @@ final class DebeziumTask implements SourceTask {
     /** Null for other databases, whose offsets tell all rows apart. */
     private @Nullable PostgresPositions postgres;
 
-    private final List<Skipped> truncations = new ArrayList<>();
+    private final List<Skipped> skipped = new ArrayList<>();
 
     private WholeChanges changes = new WholeChanges();
 
@@ -97,6 +101,24 @@ final class DebeziumTask implements SourceTask {
                     return made;
                 });
         check = new ConnectionCheck(database, loader, settings, context.plugin().clock());
+        List<String> added = AddedTables.update(context.journal("table-lists"), context.settings());
+        if (!added.isEmpty()
+                && !positions.isEmpty()
+                && !SourceSettings.copiesNothing(context.settings())
+                && !"always".equalsIgnoreCase(settings.get("snapshot.mode"))) {
+            reportUncopiedRows(added);
+        }
+    }
+
+    private void reportUncopiedRows(List<String> added) {
+        String reason =
+                "the existing rows of added tables are not copied, only their changes ("
+                        + String.join(", ", added)
+                        + "); start the connector once with snapshot.mode=always to copy all tables"
+                        + " again";
+        LOG.warn("Connector {}: {}", context.connector(), reason);
+        var notice = new SourceRecord(context.connector(), -1, -1, null, null, List.of(), null);
+        skipped.add(new Skipped(notice, false, reason));
     }
 
     @Override
@@ -113,7 +135,6 @@ final class DebeziumTask implements SourceTask {
                             return polled == null ? List.of() : polled;
                         });
         List<SourceRecord> records = new ArrayList<>();
-        truncations.clear();
         for (var record : postgres == null ? changes.after(found) : found) {
             Map<String, ?> offset =
                     postgres == null ? record.sourceOffset() : postgres.behind(record);
@@ -123,7 +144,7 @@ final class DebeziumTask implements SourceTask {
                 SourceRecord mapped = mapping.map(record, position);
                 if (RecordMapping.isTruncation(record)
                         && !context.settings().has(SourceSettings.SKIPPED)) {
-                    truncations.add(
+                    skipped.add(
                             new Skipped(
                                     mapped,
                                     false,
@@ -140,7 +161,9 @@ final class DebeziumTask implements SourceTask {
 
     @Override
     public List<Skipped> skipped() {
-        return List.copyOf(truncations);
+        List<Skipped> reported = List.copyOf(skipped);
+        skipped.clear();
+        return reported;
     }
 
     private void keep(String partition, Map<String, Object> position) {

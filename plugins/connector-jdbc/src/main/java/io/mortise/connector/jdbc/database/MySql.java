@@ -118,7 +118,6 @@ final class MySql extends Dialect {
                     3819, // check constraint
                     4025); // check constraint, MariaDB
 
-    private static final String ZERO_DATE = "0000-00-00";
     private static final int NOT_NULL = 1048;
     private static final String OUT_OF_RANGE = "22003";
     private static final String NEW = "mortise_new";
@@ -418,6 +417,8 @@ final class MySql extends Dialect {
                             "column '" + column.name() + "' cannot store " + number, OUT_OF_RANGE);
             case String digits when column.kind() == Kind.INTEGER ->
                     statement.setBigDecimal(place, new BigDecimal(digits));
+            // The literal -0.0 is a decimal, which has no signed zero.
+            case Double number when number.equals(-0.0) -> statement.setString(place, "-0.0");
             case Double number -> statement.setDouble(place, number);
             case Boolean flag -> statement.setLong(place, flag ? 1 : 0);
             case byte[] bytes -> statement.setBytes(place, bytes);
@@ -534,7 +535,9 @@ final class MySql extends Dialect {
         boolean asText =
                 driver == DriverKind.MYSQL
                         ? column.kind() == Kind.TIME
-                        : column.kind() == Kind.LOCAL_TIMESTAMP || column.kind() == Kind.TIMESTAMP;
+                        : column.kind() == Kind.DATE
+                                || column.kind() == Kind.LOCAL_TIMESTAMP
+                                || column.kind() == Kind.TIMESTAMP;
         if (asText) {
             return "CAST(" + expression + " AS char)";
         }
@@ -612,11 +615,7 @@ final class MySql extends Dialect {
             return row.wasNull() ? null : Long.toUnsignedString(bits);
         }
         String text = row.getString(place);
-        boolean dated =
-                column.kind() == Kind.DATE
-                        || column.kind() == Kind.LOCAL_TIMESTAMP
-                        || column.kind() == Kind.TIMESTAMP;
-        if (text == null || (dated && column.nullable() && text.startsWith(ZERO_DATE))) {
+        if (text == null) {
             return null;
         }
         return switch (column.kind()) {

@@ -54,8 +54,8 @@ public record Document(
             return new Document(record, null, types, List.of());
         }
         JsonNode node;
-        try {
-            node = JSON.readTree(value);
+        try (var parser = new SignedZeroParser(JSON.createParser(value))) {
+            node = JSON.readTree(parser);
         } catch (JsonProcessingException e) {
             throw new UnfitRecordException("the value is not JSON: " + e.getOriginalMessage());
         } catch (IOException | NumberFormatException e) {

@@ -10,6 +10,7 @@ import io.mortise.connector.jdbc.database.Column.Kind;
 import io.mortise.connector.jdbc.database.Dialect;
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;
+import io.mortise.spi.record.Header;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,10 @@ public final class RowJson {
     private final Dialect dialect;
     private final List<Column> columns;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private final List<Header> usualHeaders;
+
+    /** The columns of the last row that hold JSON's null, as opposed to SQL's NULL. */
+    private final List<Column> jsonNulls = new ArrayList<>();
 
     /**
      * @param columns of the result, in its order
@@ -39,6 +45,7 @@ public final class RowJson {
     public RowJson(Dialect dialect, List<Column> columns) {
         this.dialect = dialect;
         this.columns = List.copyOf(columns);
+        this.usualHeaders = List.of(types().toHeader());
     }
 
     /** The row at which a result stands. */
@@ -49,6 +56,7 @@ public final class RowJson {
     /** The same with some of its columns. */
     public byte[] object(ResultSet row, List<Column> some) throws SQLException {
         bytes.reset();
+        jsonNulls.clear();
         try (JsonGenerator json = JSON.createGenerator(bytes)) {
             json.writeStartObject();
             for (Column column : some) {
@@ -82,7 +90,14 @@ public final class RowJson {
         switch (column.kind()) {
             case BOOLEAN -> json.writeBoolean(row.getBoolean(place));
             case INTEGER, DECIMAL, SINGLE, DOUBLE -> number(json, withoutZeroFill(text));
-            case JSON -> json.writeRawValue(text);
+            case JSON -> {
+                if (text.strip().equals("null")) {
+                    jsonNulls.add(column);
+                    json.writeString("null");
+                } else {
+                    json.writeRawValue(text);
+                }
+            }
             case ARRAY -> ArrayText.write(json, text, column);
             default -> json.writeString(text);
         }
@@ -98,16 +113,25 @@ public final class RowJson {
         return number.substring(first);
     }
 
-    /** Returns the types of the columns. */
-    public FieldTypes types() {
+    /** Returns the headers that declare the types of the row that was written last. */
+    public List<Header> headers() {
+        return jsonNulls.isEmpty() ? usualHeaders : List.of(types().toHeader());
+    }
+
+    private FieldTypes types() {
         Map<List<String>, FieldType> types = new LinkedHashMap<>();
         columns.forEach(column -> types.put(List.of(column.name()), dialect.fieldType(column)));
+        jsonNulls.forEach(
+                column ->
+                        types.put(List.of(column.name()), FieldType.of(FieldType.Kind.JSON_TEXT)));
         return new FieldTypes(types);
     }
 
     /** With all its digits. NaN and the infinite ones are no numbers in JSON. */
     static void number(JsonGenerator json, String text) throws IOException {
-        if (NUMBER.matcher(text).matches()) {
+        if (text.equals("-0")) {
+            json.writeNumber(-0.0); // JSON parsers read -0 as the integer 0.
+        } else if (NUMBER.matcher(text).matches()) {
             json.writeRawValue(text);
         } else {
             json.writeString(text);

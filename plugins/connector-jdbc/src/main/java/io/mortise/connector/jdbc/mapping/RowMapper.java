@@ -3,6 +3,7 @@
 package io.mortise.connector.jdbc.mapping;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 
 import io.mortise.connector.jdbc.database.Column;
 import io.mortise.connector.jdbc.database.Table;
@@ -96,6 +97,7 @@ public final class RowMapper {
                     member.getValue(),
                     document.type(member.getKey()));
         }
+        clearAbsent(document, found, given);
         for (String name : document.unchanged()) {
             if (table.place(name) >= 0) {
                 return update(document, found, given);
@@ -118,6 +120,28 @@ public final class RowMapper {
             row.add(found[i]);
         }
         return new Row(record, shape, row, key(found));
+    }
+
+    /**
+     * Sets the columns of removed fields to NULL, and those of all missing fields if configured.
+     */
+    private void clearAbsent(Document document, @Nullable Object[] found, BitSet given)
+            throws UnfitRecordException {
+        for (String name : document.types().removed()) {
+            int place = table.place(name);
+            if (settings.upsert() && place >= 0 && !given.get(place)) {
+                set(found, given, place, NullNode.getInstance(), null);
+            }
+        }
+        if (settings.clearMissingFields()) {
+            List<Integer> unchanged = document.unchanged().stream().map(table::place).toList();
+            for (int i = given.nextClearBit(0); i < found.length; i = given.nextClearBit(i + 1)) {
+                Column column = table.columns().get(i);
+                if (!column.filledIn() && !unchanged.contains(i)) {
+                    set(found, given, i, NullNode.getInstance(), null);
+                }
+            }
+        }
     }
 
     private Shape shape(BitSet given) {

@@ -17,6 +17,7 @@ import java.util.List;
  * @param upsert a row whose key is there is updated
  * @param keyMode where the primary key comes from
  * @param keyColumns names of the primary key's columns
+ * @param clearMissingFields whether a column that a record lacks becomes NULL
  * @param round what has more digits than its column is rounded, not refused
  * @param zone of columns that have none
  */
@@ -31,6 +32,7 @@ public record SinkSettings(
         boolean evolveTables,
         boolean tolerateBadRecords,
         boolean ignoreUnknownFields,
+        boolean clearMissingFields,
         boolean round,
         ZoneId zone) {
     private static final String ROWS = "Rows";
@@ -94,6 +96,13 @@ public record SinkSettings(
                                 .oneOf("reject", "ignore")
                                 .orElse("reject")
                                 .in(ROWS),
+                        Setting.text(
+                                        "missing.fields",
+                                        "keep the value of a column that a record lacks, or clear"
+                                                + " it if the column has no default")
+                                .oneOf("keep", "clear")
+                                .orElse("keep")
+                                .in(ROWS),
                         Setting.flag(
                                         "round.values",
                                         "numbers and times with more digits than their column are"
@@ -145,6 +154,7 @@ public record SinkSettings(
                 settings.flag("auto.evolve"),
                 settings.text("errors.tolerance").equals("all"),
                 settings.text("unknown.fields").equals("ignore"),
+                settings.text("missing.fields").equals("clear"),
                 settings.flag("round.values"),
                 ZoneId.of(settings.text("db.timezone")));
     }

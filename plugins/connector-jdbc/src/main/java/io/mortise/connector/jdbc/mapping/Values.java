@@ -61,14 +61,7 @@ final class Values {
             case BYTES -> bytes(column, value);
             case DATE, TIME, LOCAL_TIMESTAMP, TIMESTAMP -> moments.convert(column, value, declared);
             case JSON -> unicode(column, json(column, value, declared));
-            case ARRAY ->
-                    unicode(
-                            column,
-                            value.isArray()
-                                    ? ArrayText.of(
-                                            value,
-                                            type != null && type.kind() == FieldType.Kind.BYTES)
-                                    : plain(value));
+            case ARRAY -> unicode(column, array(column, value, type));
             case OTHER ->
                     unicode(
                             column,
@@ -76,6 +69,23 @@ final class Values {
                                     ? Moments.withoutZone(plain(value))
                                     : plain(value));
         };
+    }
+
+    private String array(Column column, JsonNode value, @Nullable FieldType type)
+            throws UnfitRecordException {
+        if (!value.isArray()) {
+            return plain(value);
+        }
+        if (!round && ArrayElements.loseDigits(column, value)) {
+            throw new UnfitRecordException(
+                    "column '"
+                            + column.name()
+                            + "' is of type "
+                            + column.type()
+                            + ", which cannot keep all digits of an element"
+                            + remedy());
+        }
+        return ArrayText.of(value, type != null && type.kind() == FieldType.Kind.BYTES);
     }
 
     /** Drivers would replace half of a surrogate pair with a question mark. */
@@ -262,7 +272,7 @@ final class Values {
                             + ", which cannot keep all digits of the number"
                             + remedy());
         }
-        return nearest;
+        return nearest == 0 && value.asText().startsWith("-") ? -0.0 : nearest;
     }
 
     private static Boolean bool(Column column, JsonNode value) throws UnfitRecordException {

@@ -16,7 +16,6 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
-import io.mortise.spi.record.Header;
 
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +50,6 @@ final class TableReader {
     private final List<Column> order;
     private final List<Column> key;
     private final RowJson json;
-    private final List<Header> headers;
     private final ReadLimit limit;
 
     /** Texts of the columns of {@link #order} in the last row; empty: from the start. */
@@ -79,7 +77,6 @@ final class TableReader {
         this.order = List.copyOf(order);
         this.key = List.copyOf(key);
         this.json = new RowJson(dialect, columns);
-        this.headers = List.of(json.types().toHeader());
         this.limit = new ReadLimit(database, settings, from, order.getFirst());
     }
 
@@ -227,7 +224,7 @@ final class TableReader {
                     -1,
                     key(row),
                     json.row(row),
-                    headers,
+                    json.headers(),
                     new SourcePosition(name, JSON.writeValueAsString(at)));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e); // texts

@@ -9,6 +9,7 @@ import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.record.Header;
 
+import org.bson.BsonArray;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -77,12 +78,19 @@ final class EventMapper {
         byte[] value = null;
         List<Header> headers = List.of();
         if (content != null) {
-            var types = new DocumentTypes(content);
+            var types = new DocumentTypes(content, documentOnly ? removedFields(event) : List.of());
             headers = types.headers();
             value = content.toJson(relaxed && !types.complete() ? CANONICAL : json).getBytes(UTF_8);
         }
         return new SourceRecord(
                 topic(event), -1, timestamp(event), key(event), value, headers, position);
+    }
+
+    private static List<String> removedFields(BsonDocument event) {
+        return event.get("updateDescription") instanceof BsonDocument update
+                        && update.get("removedFields") instanceof BsonArray names
+                ? names.stream().map(it -> it.asString().getValue()).toList()
+                : List.of();
     }
 
     private String topic(BsonDocument event) {

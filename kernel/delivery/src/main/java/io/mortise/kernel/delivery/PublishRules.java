@@ -118,7 +118,8 @@ public final class PublishRules {
     static boolean collides(Topics topics, TenantId tenant, String name) {
         String key = TopicNames.collisionKey(name);
         for (Topic topic : topics.all(tenant)) {
-            if (TopicNames.collisionKey(topic.name()).equals(key)) {
+            // Another client may just have created the topic itself.
+            if (!topic.name().equals(name) && TopicNames.collisionKey(topic.name()).equals(key)) {
                 return true;
             }
         }

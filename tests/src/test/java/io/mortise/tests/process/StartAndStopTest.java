@@ -56,7 +56,8 @@ class StartAndStopTest {
             broker.start();
             awaitLog(broker, "Mortise is ready after ");
             assertThat(broker.log().lines().filter(line -> line.contains("Listener '")))
-                    .hasSize(8)
+                    .hasSize(9)
+                    .anyMatch(line -> line.contains("'rocketmq' also accepts connections"))
                     .anyMatch(line -> ready(line, "amqp", broker.amqpPort()))
                     .anyMatch(line -> ready(line, "mqtt", broker.mqttPort()))
                     .anyMatch(line -> ready(line, "kafka", broker.kafkaPort()))

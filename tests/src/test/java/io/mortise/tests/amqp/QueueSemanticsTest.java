@@ -139,9 +139,11 @@ class QueueSemanticsTest {
         channel.queueBind("full", "both", "");
         channel.queueBind("roomy", "both", "");
         channel.confirmSelect();
+        var confirms = new LinkedBlockingQueue<Boolean>();
+        channel.addConfirmListener((_, _) -> confirms.add(true), (_, _) -> confirms.add(false));
         for (int i = 0; i < 8; i++) {
             publish("both", "", i);
-            assertThat(channel.waitForConfirms()).isEqualTo(i < 2);
+            assertThat(confirms.poll(30, TimeUnit.SECONDS)).isEqualTo(i < 2);
         }
         channel = connection.createChannel();
         channel.txSelect();

@@ -116,6 +116,8 @@ class RabbitDifferentialTest {
 
         private void declare() throws IOException {
             channel.confirmSelect();
+            channel.addConfirmListener(
+                    (_, _) -> {}, (number, _) -> results.add("refused " + number));
             channel.addReturnListener(
                     it -> results.add("returned " + new String(it.getBody(), UTF_8)));
             for (String type : List.of("topic", "direct", "fanout")) {
@@ -161,7 +163,7 @@ class RabbitDifferentialTest {
                 boolean toQueue = random.nextInt(6) == 0;
                 publish(toQueue ? "" : any(exchanges), toQueue ? any(queues) : "key." + any(KEYS));
                 if (confirmsEach || i == 0) {
-                    results.add("confirmed " + channel.waitForConfirms(30_000));
+                    awaitConfirms();
                 }
             }
         }
@@ -173,6 +175,11 @@ class RabbitDifferentialTest {
                     true,
                     new AMQP.BasicProperties.Builder().priority(random.nextInt(4)).build(),
                     Integer.toString(published++).getBytes(UTF_8));
+        }
+
+        /** The client can report a nack at the next call, so the listener records them instead. */
+        private void awaitConfirms() throws Exception {
+            var _ = channel.waitForConfirms(30_000);
         }
 
         private void get(String queue) throws IOException {
@@ -215,7 +222,7 @@ class RabbitDifferentialTest {
                 // RabbitMQ.
                 channel.messageCount(message.queue);
                 publish("", message.queue);
-                results.add("confirmed " + channel.waitForConfirms(30_000));
+                awaitConfirms();
                 results.add("ready " + message.queue + " " + channel.messageCount(message.queue));
             }
         }

@@ -131,7 +131,9 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     /** Whether the session may be fed live again. */
     public boolean caughtUp() {
         boolean level = next() == feed.committed() && !awaitsFeed() && !reading();
-        return feed.closed() || level && !hasRecordsAhead();
+        // A lagging feed must not offer QoS 0 messages that an earlier connection has passed over.
+        boolean pastMissed = !taker.keepsPosition() || next() >= qos0Next;
+        return feed.closed() || (level && pastMissed && !hasRecordsAhead());
     }
 
     @Override

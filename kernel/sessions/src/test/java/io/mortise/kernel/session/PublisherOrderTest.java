@@ -37,6 +37,11 @@ class PublisherOrderTest {
     }
 
     @Test
+    void aMissedQos0MessageDoesNotArriveLateOnTheNextConnection() {
+        new Scenario(561).run();
+    }
+
+    @Test
     void aSlowPartitionDelaysOnlyItsOwnSubscribers() {
         world.loops.subList(1, world.loops.size()).clear();
         world.topics.add("slow", 1).partitions().getFirst().forceNanos = 1_000_000_000;

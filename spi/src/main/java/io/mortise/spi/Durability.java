@@ -3,15 +3,22 @@
 package io.mortise.spi;
 
 /**
- * What must have happened to a record before its producer is told that it is safe; weakest first.
+ * The guarantee that a record must have reached before it is acknowledged to its producer. The
+ * constants are ordered from weakest to strongest.
  */
 public enum Durability {
-    /** Never stored: fanned out to those connected. */
+    /** The record is never stored. It is only delivered to the subscribers that are connected. */
     NONE,
-    /** Sequenced in the broker's memory. */
+    /** The record has been assigned an offset and is held in the broker's memory. */
     MEMORY,
-    /** Handed to the operating system: survives the death of the process, not of the machine. */
+    /**
+     * The record has been written to the operating system. It survives a crash of the process, but
+     * not of the machine.
+     */
     OS,
-    /** Forced to the device (fdatasync, group commit): survives power loss. The default. */
+    /**
+     * The record has been forced to the device (fdatasync, with group commit) and survives a power
+     * loss. This is the default.
+     */
     DISK
 }

@@ -5,17 +5,19 @@ package io.mortise.spi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names one log: one partition of one topic, in one generation. A storage engine keeps logs that
- * differ in the generation only apart: a topic that left an engine and came back may have both. The
- * shard is not part of the name: ids that differ in it only are equal.
+ * Identifies a log: one generation of one partition of a topic.
  *
- * @param tenant the topic's tenant
- * @param topicId the topic
- * @param partition from 0
- * @param shard the shard that the partition is in, at most 65 535; in what an engine says of its
- *     logs, the one that it was told when the log was begun
- * @param generation how often the topic had changed its storage engine when this log was begun,
- *     from 0 to 65 535; 0 also where the partition as a whole is meant
+ * <p>A storage engine must keep logs separate even if they differ only in their generation, because
+ * a topic that moved to another engine and back may have both. The shard is not part of the
+ * identity: ids that differ only in their shard are equal.
+ *
+ * @param tenant the tenant of the topic
+ * @param topicId the id of the topic
+ * @param partition the partition index, starting at 0
+ * @param shard the shard that contains the partition, from 0 to 65 535. When an engine lists its
+ *     logs, it reports the shard that it was given when the log was created
+ * @param generation the number of times the topic had changed its storage engine when this log was
+ *     created, from 0 to 65 535. Also 0 if the id refers to the partition as a whole
  */
 public record LogId(TenantId tenant, TopicId topicId, int partition, int shard, int generation) {
     private static final int MOST = 0xFFFF;
@@ -23,19 +25,24 @@ public record LogId(TenantId tenant, TopicId topicId, int partition, int shard, 
     public LogId {
         if (partition < 0 || shard < 0 || shard > MOST) {
             throw new IllegalArgumentException(
-                    "partition " + partition + " and shard " + shard + " must not be negative");
+                    "partition "
+                            + partition
+                            + " must not be negative, and shard "
+                            + shard
+                            + " must be between 0 and 65535");
         }
         if (generation < 0 || generation > MOST) {
-            throw new IllegalArgumentException("generation " + generation + " is not 0 to " + MOST);
+            throw new IllegalArgumentException(
+                    "generation " + generation + " must be between 0 and " + MOST);
         }
     }
 
-    /** The first generation. */
+    /** Creates the id of the first generation, which has the number 0. */
     public LogId(TenantId tenant, TopicId topicId, int partition, int shard) {
         this(tenant, topicId, partition, shard, 0);
     }
 
-    /** The same partition's log of another generation. */
+    /** Returns the id of the same partition's log in the given generation. */
     public LogId inGeneration(int other) {
         return other == generation ? this : new LogId(tenant, topicId, partition, shard, other);
     }

@@ -3,8 +3,8 @@
 package io.mortise.spi;
 
 /**
- * Why a request was refused. Constants may be added in a minor version, so a reader that meets one
- * it does not know answers by its {@link #remedy()}, of which there will never be more.
+ * The reason why a request was refused. A minor version may add constants, so code that encounters
+ * an unknown constant should act on its {@link #remedy()}. The set of remedies never grows.
  */
 public enum Reason {
     INVALID_REQUEST(Remedy.FIX_REQUEST),
@@ -14,38 +14,44 @@ public enum Reason {
     TOPIC_EXISTS(Remedy.FIX_REQUEST),
     UNKNOWN_RESOURCE(Remedy.FIX_REQUEST),
     RESOURCE_EXISTS(Remedy.FIX_REQUEST),
-    /** The resource is needed by something that the message names. */
+    /** The resource is still in use. The refusal's message names what uses it. */
     IN_USE(Remedy.FIX_REQUEST),
     UNSUPPORTED(Remedy.FIX_REQUEST),
     TOO_LARGE(Remedy.FIX_REQUEST),
     CORRUPT(Remedy.FIX_REQUEST),
     OFFSET_OUT_OF_RANGE(Remedy.FIX_REQUEST),
-    /** Idempotent producer: a gap in the sequence numbers (KIP-98). */
+    /** An idempotent producer left a gap in its sequence numbers (KIP-98). */
     OUT_OF_ORDER_SEQUENCE(Remedy.FIX_REQUEST),
-    /** Idempotent producer: a duplicate older than the five batches remembered (KIP-98). */
+    /**
+     * An idempotent producer sent a duplicate that is older than the five batches that the broker
+     * remembers (KIP-98).
+     */
     DUPLICATE_SEQUENCE(Remedy.FIX_REQUEST),
-    /** Idempotent producer: the epoch is older than the one known. */
+    /** The epoch of an idempotent producer is older than the latest epoch known to the broker. */
     FENCED_PRODUCER(Remedy.FIX_REQUEST),
-    /** Idempotent producer: nothing is known of this producer id. */
+    /** The broker has no state for the id of this idempotent producer. */
     UNKNOWN_PRODUCER(Remedy.FIX_REQUEST),
-    /** The producer has no such transaction, or has one that this would break (KIP-98). */
+    /**
+     * The producer has no such transaction, or the request conflicts with its open transaction
+     * (KIP-98).
+     */
     INVALID_TRANSACTION(Remedy.FIX_REQUEST),
     BAD_CREDENTIALS(Remedy.FIX_REQUEST),
     NOT_AUTHENTICATED(Remedy.FIX_REQUEST),
     NOT_AUTHORIZED(Remedy.FIX_REQUEST),
     QUOTA_EXCEEDED(Remedy.RETRY_LATER),
-    /** A bounded queue is full; nothing was consumed. */
+    /** A bounded queue is full. The request had no effect. */
     BUSY(Remedy.RETRY_LATER),
     METADATA_UNAVAILABLE(Remedy.RETRY_LATER),
     STORAGE_UNAVAILABLE(Remedy.RETRY_LATER),
     NOT_READY(Remedy.RETRY_LATER),
     SHUTTING_DOWN(Remedy.RETRY_LATER),
-    /** The leader epoch named is not the current one. */
+    /** The leader epoch in the request is not the current one. */
     FENCED_EPOCH(Remedy.GO_ELSEWHERE),
-    /** A later transaction coordinator has ended a transaction of this producer. */
+    /** A newer transaction coordinator has already ended a transaction of this producer. */
     FENCED_COORDINATOR(Remedy.GO_ELSEWHERE),
     NOT_LEADER(Remedy.GO_ELSEWHERE),
-    /** Another connection has taken this session over. */
+    /** Another connection has taken over this session. */
     TAKEN_OVER(Remedy.GO_ELSEWHERE),
     STORAGE_FAILED(Remedy.CALL_OPERATOR),
     INTERNAL_ERROR(Remedy.CALL_OPERATOR);
@@ -56,7 +62,7 @@ public enum Reason {
         this.remedy = remedy;
     }
 
-    /** What the one who was refused can do. */
+    /** Returns what the caller can do about a refusal with this reason. */
     public Remedy remedy() {
         return remedy;
     }

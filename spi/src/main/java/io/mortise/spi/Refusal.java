@@ -3,18 +3,22 @@
 package io.mortise.spi;
 
 /**
- * A refused request, as a value.
+ * Describes why a request was refused.
  *
- * @param reason why
- * @param message names the resource, the value and the limit, for a person to read; never a secret
+ * @param reason the machine-readable reason
+ * @param message a human-readable text that names the resource, the value and the limit. It never
+ *     contains a secret
  */
 public record Refusal(Reason reason, String message) {
-    /** Shorthand for {@code reason().remedy()}. */
+    /** Returns the remedy for this refusal. This is shorthand for {@code reason().remedy()}. */
     public Remedy remedy() {
         return reason.remedy();
     }
 
-    /** For control paths that answer by a {@link java.util.concurrent.CompletionStage}. */
+    /**
+     * Wraps this refusal in an exception, for control operations that report their result through a
+     * {@link java.util.concurrent.CompletionStage}.
+     */
     public RefusedException asException() {
         return new RefusedException(this);
     }

@@ -3,8 +3,9 @@
 package io.mortise.spi;
 
 /**
- * Carries a {@link Refusal} through a {@link java.util.concurrent.CompletionStage} or a control
- * call. It has no stack trace: a refusal is no bug.
+ * Carries a {@link Refusal} out of a control operation or through a {@link
+ * java.util.concurrent.CompletionStage}. It has no stack trace, because a refusal is an expected
+ * outcome rather than a bug.
  */
 public final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -20,7 +21,7 @@ public final class RefusedException extends RuntimeException {
         this(new Refusal(reason, message));
     }
 
-    /** What was refused and why. */
+    /** Returns the refusal that this exception carries. */
     public Refusal refusal() {
         return refusal;
     }

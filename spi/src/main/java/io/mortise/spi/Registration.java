@@ -3,8 +3,8 @@
 package io.mortise.spi;
 
 /**
- * Something registered with the kernel; closing it takes it back. Closing twice does nothing. Any
- * thread.
+ * A handle to something that was registered with the kernel. Closing the handle removes the
+ * registration, and closing it again has no effect. It may be closed from any thread.
  */
 @FunctionalInterface
 public interface Registration extends AutoCloseable {

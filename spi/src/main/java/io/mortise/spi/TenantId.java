@@ -3,19 +3,19 @@
 package io.mortise.spi;
 
 /**
- * Names a tenant: the outermost scope of topics, users and rules (an AMQP virtual host, a RocketMQ
- * namespace).
+ * Identifies a tenant, which is the outermost scope of topics, users and access rules. It
+ * corresponds to an AMQP virtual host or a RocketMQ namespace.
  *
- * @param name 1 to 64 characters of {@code [a-zA-Z0-9._-]}
+ * @param name 1 to 64 characters from {@code [a-zA-Z0-9._-]}
  */
 public record TenantId(String name) {
-    /** The tenant that needs no configuration. */
+    /** The default tenant, which exists without any configuration. */
     public static final TenantId DEFAULT = new TenantId("default");
 
     public TenantId {
         if (name.isEmpty() || name.length() > 64 || !legal(name)) {
             throw new IllegalArgumentException(
-                    "tenant name '" + name + "' is not 1 to 64 characters of [a-zA-Z0-9._-]");
+                    "tenant name '" + name + "' must have 1 to 64 characters from [a-zA-Z0-9._-]");
         }
     }
 

@@ -5,9 +5,9 @@ package io.mortise.spi;
 import java.util.UUID;
 
 /**
- * Identity of a topic; a topic that is deleted and created again under its old name has a new one.
+ * Identifies a topic. A topic that is deleted and created again with the same name gets a new id.
  *
- * @param uuid as Kafka's topic ids (KIP-516)
+ * @param uuid the id in the form of Kafka's topic ids (KIP-516)
  */
 public record TopicId(UUID uuid) {
     @Override

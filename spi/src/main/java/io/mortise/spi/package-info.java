@@ -1,9 +1,10 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Values that every contract shares: identities of logs, durability, refusals.
+ * Value types shared by all SPI packages: identifiers of tenants, topics and logs, durability
+ * levels, and refusals.
  *
- * <p>All types here are immutable and may be used by any thread.
+ * <p>All types in this package are immutable and thread-safe.
  */
 @NullMarked
 @Version("1.0.0")

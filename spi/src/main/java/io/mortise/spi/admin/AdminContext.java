@@ -8,17 +8,21 @@ import io.mortise.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** What an admin plugin is given. */
+/** The services that the kernel provides to an admin plugin. */
 @ProviderType
 public interface AdminContext extends ProtocolContext {
     Administration administration();
 
-    /** Has these pages served, until the plugin stops or closes the registration. Any thread. */
+    /**
+     * Registers static pages to be served until the plugin stops or closes the registration. May be
+     * called from any thread.
+     */
     Registration serve(Pages pages);
 
     /**
-     * The pages that were registered last, or null if no running plugin has any. Not to be kept:
-     * they hold their plugin in memory. Any thread.
+     * Returns the most recently registered pages, or null if no running plugin has registered any.
+     * Do not keep the result, because it prevents its plugin from being unloaded. May be called
+     * from any thread.
      */
     @Nullable Pages pages();
 }

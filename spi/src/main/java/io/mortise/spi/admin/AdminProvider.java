@@ -7,11 +7,14 @@ import io.mortise.spi.protocol.Protocol;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * What an admin plugin offers; found by {@link java.util.ServiceLoader}. Life cycle as a
- * protocol's.
+ * The entry point of an admin plugin, discovered through {@link java.util.ServiceLoader}. An admin
+ * plugin has the same life cycle as a protocol plugin.
  */
 @ConsumerType
 public interface AdminProvider {
-    /** As {@link io.mortise.spi.protocol.ProtocolProvider#start}. */
+    /**
+     * Starts the plugin. The contract is that of {@link
+     * io.mortise.spi.protocol.ProtocolProvider#start}.
+     */
     Protocol start(AdminContext context) throws Exception;
 }

@@ -13,50 +13,58 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The broker's resources behind one door, in the manner of HTTP: a method, a path below {@code
- * /api/v1}, a JSON body. The kernel's control socket serves the same requests. Any thread; handlers
- * run on virtual threads.
+ * The broker's administration API. Requests are modelled on HTTP: each has a method, a path below
+ * {@code /api/v1} and a JSON body. The kernel's control socket serves the same requests.
+ *
+ * <p>Methods may be called from any thread. Request handlers run on virtual threads.
  */
 @ProviderType
 public interface Administration {
-    /** Answers a request of {@link Caller#OWNER}. */
+    /** Handles a request on behalf of {@link Caller#OWNER}. */
     CompletionStage<Response> handle(Request request);
 
     /**
-     * Answers a request as far as the rules let the caller; never fails: what is wrong is in the
-     * response.
+     * Handles a request, subject to the access rules for the caller. The returned stage never
+     * fails; errors are reported in the response.
      */
     CompletionStage<Response> handle(Caller caller, Request request);
 
     /**
-     * Whether this is the admin token, whose bearer is {@link Caller#OWNER}; compares in constant
-     * time.
+     * Returns true if the given token is the admin token, whose bearer acts as {@link
+     * Caller#OWNER}. The comparison takes constant time.
      */
     boolean authorized(byte[] token);
 
     /**
-     * Answers {@code POST /api/v1/login}, the one request that has no caller yet; never fails.
+     * Handles {@code POST /api/v1/login}, the only request that has no authenticated caller. The
+     * returned stage never fails.
      *
-     * @param body with a user's name and password, or a one-time token
+     * @param body the request body, which contains either a user name and password or a one-time
+     *     token
      */
     CompletionStage<Response> logIn(byte[] body, InetSocketAddress remote);
 
     /**
-     * Whose session this token is of, which counts as its use; null if of none, or it has ended.
-     * Does not block.
+     * Returns the caller whose login session has the given token, or null if there is no such
+     * session or it has ended. The lookup counts as a use of the session. Does not block.
      *
      * @param host the peer's address
      */
     @Nullable Caller session(byte[] token, String host);
 
     /**
-     * What is new in a resource that can be followed, such as the messages of a topic; never fails.
+     * Returns the next event of a resource that can be followed, such as the messages of a topic.
+     * The returned stage never fails.
      *
-     * @param after the {@link Event#id} of the event before; null for what the request itself asks
+     * @param after the {@link Event#id} of the previous event, or null to start at the position
+     *     that the request specifies
      */
     CompletionStage<Event> follow(Caller caller, Request request, @Nullable String after);
 
-    /** Alive, and every started protocol ready: what a load balancer asks. */
+    /**
+     * Returns the health of the broker as a load balancer needs it: whether the broker is alive,
+     * and whether every started protocol is ready.
+     */
     Health health();
 
     /**
@@ -68,43 +76,53 @@ public interface Administration {
         return new Health(health.live(), health.ready(), health.waitingFor());
     }
 
-    /** Metrics in Prometheus' text format 0.0.4. */
+    /** Returns the broker's metrics in the Prometheus text format 0.0.4. */
     String metrics();
 
-    /** The same for a caller: with status 200, or refused as {@link #handle} refuses. */
+    /**
+     * Returns the broker's metrics for a caller. The response has status 200, or reports a refusal
+     * in the same way as {@link #handle}.
+     */
     Response metrics(Caller caller);
 
     /**
-     * Who asks.
+     * The originator of a request.
      *
-     * @param principal as {@link io.mortise.spi.security.Security#authenticate} gave it
+     * @param principal the principal that {@link io.mortise.spi.security.Security#authenticate}
+     *     reported
      * @param host the peer's address
-     * @param session names the session in which it asks, and is no secret; null outside of one
+     * @param session the id of the caller's login session, which is not a secret, or null if the
+     *     request is not part of a session
      */
     record Caller(Principal principal, String host, @Nullable String session) {
-        /** Whoever can read the data directory, and so its admin token: may do everything. */
+        /**
+         * The holder of the admin token, who is allowed to do everything. Anyone who can read the
+         * data directory can read that token.
+         */
         public static final Caller OWNER =
                 new Caller(Principal.ofBroker(TenantId.DEFAULT), "localhost");
 
-        /** One who shows a credential with each request. */
+        /**
+         * Creates a caller that has no login session and presents a credential with each request.
+         */
         public Caller(Principal principal, String host) {
             this(principal, host, null);
         }
     }
 
     /**
-     * A request.
+     * A request to the administration API.
      *
      * @param method GET, POST, PUT, PATCH or DELETE
-     * @param path without query, e.g. {@code /api/v1/topics/factory}; escapes (RFC 3986, section
-     *     2.1) as they came
-     * @param query decoded
-     * @param contentType of the body, or null
-     * @param body JSON, or the bytes of a bundle; empty if none
-     * @param traceContext its headers {@code traceparent}, {@code tracestate} and {@code baggage},
-     *     as far as it has them
+     * @param path the path without the query, such as {@code /api/v1/topics/factory}.
+     *     Percent-encoding (RFC 3986, section 2.1) is left as it was received
+     * @param query the decoded query parameters
+     * @param contentType the content type of the body, or null
+     * @param body JSON, or the bytes of a plugin bundle; empty if the request has no body
+     * @param traceContext those of the headers {@code traceparent}, {@code tracestate} and {@code
+     *     baggage} that the request has
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+    @SuppressWarnings("ArrayRecordComponent") // passed through, never compared
     record Request(
             String method,
             String path,
@@ -117,7 +135,7 @@ public interface Administration {
             traceContext = Map.copyOf(traceContext);
         }
 
-        /** One that is part of no trace. */
+        /** Creates a request that is not part of a trace. */
         public Request(
                 String method,
                 String path,
@@ -129,19 +147,20 @@ public interface Administration {
     }
 
     /**
-     * A response.
+     * A response of the administration API.
      *
-     * @param status as HTTP's
-     * @param body JSON, UTF-8
+     * @param status the HTTP status code
+     * @param body JSON, encoded as UTF-8
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+    @SuppressWarnings("ArrayRecordComponent") // passed through, never compared
     record Response(int status, byte[] body) {}
 
     /**
-     * One answer of a resource that is followed.
+     * One event of a resource that is being followed.
      *
-     * @param response its body is one line
-     * @param id where the next goes on: the same as before if nothing is new, null if refused
+     * @param response the response, whose body is a single line
+     * @param id the position at which the next event starts. It equals the previous id if there is
+     *     nothing new, and is null if the request was refused
      */
     record Event(Response response, @Nullable String id) {}
 
@@ -154,10 +173,11 @@ public interface Administration {
     record Alarm(String name, String message) {}
 
     /**
-     * How the broker is.
+     * The health of the broker.
      *
-     * @param waitingFor in plain words, per thing that is not ready
-     * @param degraded in plain words, per thing that an operator must mend while the broker serves
+     * @param waitingFor a human-readable description of each component that is not ready
+     * @param degraded a human-readable description of each condition that an operator must correct
+     *     while the broker continues to serve
      * @param alarms the same conditions as {@code degraded}, each with the name of its kind
      * @param failedPlugins the ids of the failed plugins without which the broker cannot become
      *     ready
@@ -169,7 +189,7 @@ public interface Administration {
             java.util.List<String> degraded,
             java.util.List<Alarm> alarms,
             java.util.List<String> failedPlugins) {
-        /** For conditions that have no names. */
+        /** Creates a health report without named alarms or failed plugins. */
         public Health(
                 boolean live,
                 boolean ready,
@@ -178,7 +198,7 @@ public interface Administration {
             this(live, ready, waitingFor, degraded, java.util.List.of(), java.util.List.of());
         }
 
-        /** Of a broker where nothing is damaged. */
+        /** Creates the health report of a broker that is not degraded. */
         public Health(boolean live, boolean ready, java.util.List<String> waitingFor) {
             this(live, ready, waitingFor, java.util.List.of());
         }

@@ -8,16 +8,19 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Files for browsers, which one plugin has and another serves. They are shown without a login. */
+/**
+ * Static files for web browsers that one plugin provides and another serves. They are served
+ * without a login.
+ */
 @ConsumerType
 @FunctionalInterface
 public interface Pages {
     /**
-     * Opens a file. Any thread but an event loop; may block.
+     * Opens a file. This method may block. It may be called from any thread except an event loop.
      *
-     * @param path relative and without {@code ..}, such as {@code assets/main.js}; with {@code .gz}
-     *     behind it the same file compressed by gzip
-     * @return null if there is none; the caller closes it
+     * @param path a relative path without {@code ..}, such as {@code assets/main.js}. With the
+     *     suffix {@code .gz}, it selects the gzip-compressed form of the same file
+     * @return a stream that the caller must close, or null if there is no such file
      */
     @Nullable InputStream open(String path) throws IOException;
 }

@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The administration of the broker, one set of resources for the control socket, the command line
- * and HTTP.
+ * The administration API of the broker. The control socket, the command line and HTTP share one set
+ * of resources.
  */
 @NullMarked
 @Version("0.1.3")

@@ -2,15 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.broker;
 
-/** When an append is answered; weakest first. */
+/**
+ * The point at which an append is acknowledged. The constants are ordered from weakest to
+ * strongest.
+ */
 public enum AckLevel {
-    /** As soon as it has its place in the log (QoS 0, Kafka acks=0). */
+    /** The records have been assigned their offsets (QoS 0, Kafka acks=0). */
     SEQUENCED,
-    /** Once the operating system has it (Kafka acks=1). */
+    /** The records have been written to the operating system (Kafka acks=1). */
     WRITTEN,
     /**
-     * Once it is as durable as the topic asks (QoS 1 and 2, Kafka acks=all): the high watermark has
-     * passed it.
+     * The records are as durable as the topic requires, so the high watermark has passed them (QoS
+     * 1 and 2, Kafka acks=all).
      */
     DURABLE
 }

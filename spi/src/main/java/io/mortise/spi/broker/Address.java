@@ -9,12 +9,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A list of segments by which messages are routed: UTF-8 text with {@code /} between segments,
- * without wildcards or NUL. Immutable; equality by bytes. How an address becomes topic and record
- * key is the kernel's business.
+ * The destination by which a message is routed. An address is UTF-8 text whose segments are
+ * separated by {@code /}, and it contains neither wildcards nor NUL. The kernel maps an address to
+ * a topic and a record key.
+ *
+ * <p>Instances are immutable, and equal if their bytes are equal.
  */
 public final class Address {
-    /** MQTT 5.0, 1.5.4: a UTF-8 string has at most this many bytes. */
+    /** The maximum length in bytes, which is that of a UTF-8 string in MQTT 5.0, section 1.5.4. */
     public static final int MAX_BYTES = 65_535;
 
     private final byte[] bytes;
@@ -25,12 +27,21 @@ public final class Address {
         this.hash = Arrays.hashCode(bytes);
     }
 
-    /** Parses text; refuses what {@link #fault} names. */
+    /**
+     * Creates an address from text.
+     *
+     * @throws IllegalArgumentException if {@link #fault} reports a problem
+     */
     public static Address of(String text) {
         return of(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Takes {@code utf8} without copying. The caller has checked that it is UTF-8. */
+    /**
+     * Creates an address that takes ownership of {@code utf8} without copying it. The caller must
+     * have checked that the bytes are valid UTF-8.
+     *
+     * @throws IllegalArgumentException if {@link #fault} reports a problem
+     */
     public static Address of(byte[] utf8) {
         String fault = fault(utf8);
         if (fault != null) {
@@ -39,25 +50,33 @@ public final class Address {
         return new Address(utf8);
     }
 
-    /** Copies {@code length} bytes at {@code index}; the caller has checked that they are UTF-8. */
+    /**
+     * Creates an address from a copy of {@code length} bytes at {@code index}. The caller must have
+     * checked that the bytes are valid UTF-8.
+     *
+     * @throws IllegalArgumentException if {@link #fault} reports a problem
+     */
     public static Address copy(ByteBuf source, int index, int length) {
         return of(ByteBufUtil.getBytes(source, index, length, true));
     }
 
-    /** What is wrong with these bytes as an address, or null. */
+    /**
+     * Returns the reason why the bytes are not a valid address, or null if they are valid. The
+     * UTF-8 encoding is not checked.
+     */
     public static @org.jspecify.annotations.Nullable String fault(byte[] utf8) {
         if (utf8.length == 0 || utf8.length > MAX_BYTES) {
-            return "an address has 1 to " + MAX_BYTES + " bytes, not " + utf8.length;
+            return "an address must have 1 to " + MAX_BYTES + " bytes, not " + utf8.length;
         }
         for (byte b : utf8) {
             if (b == '+' || b == '#' || b == 0) {
-                return "an address has no wildcard and no NUL";
+                return "an address must not contain a wildcard or NUL";
             }
         }
         return null;
     }
 
-    /** The bytes; not to be changed. */
+    /** Returns the internal array of UTF-8 bytes, which the caller must not modify. */
     @SuppressWarnings("EI_EXPOSE_REP")
     public byte[] bytes() {
         return bytes;

@@ -6,20 +6,23 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Matches addresses: segments with {@code +} for any one and a last {@code #} for any number, none
- * included (MQTT 5.0, section 4.7). A leading wildcard matches no address that begins with {@code
- * $}.
+ * A pattern that matches addresses (MQTT 5.0, section 4.7). The segment {@code +} matches any one
+ * segment, and a final {@code #} matches zero or more segments. A filter that begins with a
+ * wildcard does not match addresses that begin with {@code $}.
  *
- * <p>{@code $share/group/filter} is the filter of a group: each message that the filter within
- * matches goes to one of those who subscribed to it (MQTT 5.0, section 4.8.2).
+ * <p>A filter of the form {@code $share/group/filter} denotes a shared subscription: each message
+ * that matches the inner filter is delivered to one of the group's subscribers (MQTT 5.0, section
+ * 4.8.2).
  *
- * @param text as the client wrote it
+ * @param text the filter as the client wrote it
  */
 public record AddressFilter(String text) {
     private static final String SHARE = "$share/";
 
     /**
-     * @throws IllegalArgumentException naming the fault
+     * Validates the filter.
+     *
+     * @throws IllegalArgumentException if {@link #fault(String)} reports a problem
      */
     public AddressFilter {
         String fault = fault(text);
@@ -28,12 +31,12 @@ public record AddressFilter(String text) {
         }
     }
 
-    /** Whether it is the filter of a group. */
+    /** Returns true if this filter denotes a shared subscription. */
     public boolean shared() {
         return text.startsWith(SHARE);
     }
 
-    /** What it matches: of a group's filter the one within, otherwise itself. */
+    /** Returns the inner filter of a shared subscription, or this filter if it is not shared. */
     public AddressFilter within() {
         return shared() ? new AddressFilter(text.substring(groupEnd(text) + 1)) : this;
     }
@@ -42,18 +45,20 @@ public record AddressFilter(String text) {
         return text.indexOf('/', SHARE.length());
     }
 
-    /** The segments, wildcards among them; {@code a//b} has an empty one. */
+    /** Returns the segments, including wildcards. A segment may be empty, as in {@code a//b}. */
     public List<String> segments() {
         return Arrays.asList(text.split("/", -1));
     }
 
-    /** What is wrong with it, or null. */
+    /** Returns the reason why the text is not a valid filter, or null if it is valid. */
     public static @org.jspecify.annotations.Nullable String fault(String text) {
         if (text.startsWith(SHARE)) {
             int end = groupEnd(text);
             String group = text.substring(SHARE.length(), Math.max(end, SHARE.length()));
             if (group.isEmpty() || group.indexOf('+') >= 0 || group.indexOf('#') >= 0) {
-                return "in filter '" + text + "' $share/ is not followed by a name and a filter";
+                return "in filter '"
+                        + text
+                        + "', $share/ must be followed by a group name and a filter";
             }
             return fault(text, end + 1);
         }
@@ -63,7 +68,7 @@ public record AddressFilter(String text) {
     private static @org.jspecify.annotations.Nullable String fault(String whole, int from) {
         String text = whole.substring(from);
         if (text.isEmpty() || text.indexOf('\0') >= 0) {
-            return "a filter is not empty and has no NUL";
+            return "a filter must not be empty or contain NUL";
         }
         int length = text.length();
         for (int i = 0; i < length; i++) {
@@ -76,7 +81,7 @@ public record AddressFilter(String text) {
             if (!opens || !closes || (c == '#' && i != length - 1)) {
                 return "in filter '"
                         + whole
-                        + "' a wildcard is not a whole segment, or # is not the last";
+                        + "', a wildcard is not a whole segment, or # is not the last segment";
             }
         }
         return null;

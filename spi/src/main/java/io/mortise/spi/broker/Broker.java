@@ -16,74 +16,85 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The broker as a plugin sees it. Any thread. */
+/** The broker services that are available to plugins. Methods may be called from any thread. */
 @ProviderType
 public interface Broker {
     Topics topics();
 
     Sessions sessions();
 
-    /** Publishing and reading without a session. */
+    /** Returns the service for publishing and reading without a session. */
     Messages messages();
 
     /**
-     * Messages that wait until they are due or decided on. Always the same.
+     * Returns the service that holds messages until they are due or released. Always returns the
+     * same instance.
      *
-     * @throws io.mortise.spi.RefusedException UNSUPPORTED: this broker holds none
+     * @throws io.mortise.spi.RefusedException with {@code UNSUPPORTED} if this broker cannot hold
+     *     messages
      */
     default HeldMessages heldMessages() {
-        throw new RefusedException(Reason.UNSUPPORTED, "this broker holds no messages back");
+        throw new RefusedException(
+                Reason.UNSUPPORTED, "this broker does not support held messages");
     }
 
     Security security();
 
-    /** The memory that clients may make this node use. Always the same. */
+    /**
+     * Returns the budget for the memory that this node uses on behalf of clients. Always returns
+     * the same instance.
+     */
     default MemoryBudget memory() {
         return MemoryBudget.UNLIMITED;
     }
 
-    /** Where protocols tell of their messages, for distributed traces. Always the same. */
+    /**
+     * Returns the service to which protocols report their messages for distributed tracing. Always
+     * returns the same instance.
+     */
     default Tracing tracing() {
         return Tracing.NONE;
     }
 
-    /** 22 characters of base64url, as Kafka's cluster ids. */
+    /** Returns the cluster id. Like Kafka's, it consists of 22 characters of base64url. */
     String clusterId();
 
-    /** This node; its {@link Node#id} is never negative. */
+    /** Returns this node. Its {@link Node#id} is never negative. */
     Node self();
 
-    /** All nodes that serve clients, in order of id. */
+    /** Returns all nodes that serve clients, ordered by id. */
     List<Node> nodes();
 
     /**
-     * The protocol of one of this node's {@linkplain Endpoint#listener listeners}: the name by
-     * which its plugin asked for it, such as {@code mqtt} for a listener {@code mqtts}.
+     * Returns the protocol of one of this node's {@linkplain Endpoint#listener listeners}. This is
+     * the name under which the plugin requested the listener, such as {@code mqtt} for a listener
+     * named {@code mqtts}.
      */
     default String protocolOf(String listener) {
-        return listener; // of a broker with one listener for each protocol
+        return listener; // default for a broker with one listener per protocol
     }
 
-    /** Who keeps the metadata, as far as this node knows. Does not block. */
+    /** Returns this node's view of the nodes that store the metadata. Does not block. */
     default MetadataQuorum metadataQuorum() {
-        return MetadataQuorum.alone(self().id(), -1); // of a broker that keeps no log of it
+        return MetadataQuorum.alone(self().id(), -1); // default without a metadata log
     }
 
-    /** A block of idempotent producer ids that no one else will ever get. */
+    /** Allocates a block of ids for idempotent producers. The ids are never allocated again. */
     CompletionStage<ProducerIdBlock> allocateProducerIds();
 
     /**
-     * Where this node's storage engines keep their logs, in order of their names: each in one
-     * directory or more. Asks the file system: may block, so on no event loop.
+     * Returns the directories in which this node's storage engines keep their logs, ordered by
+     * engine name. Each engine has one or more directories. This method queries the file system and
+     * may block, so it must not be called on an event loop.
      */
     default List<LogDirectory> logDirectories() {
-        return List.of(); // of a broker without storage engines
+        return List.of(); // default for a broker without storage engines
     }
 
     /**
-     * A node.
+     * A broker node.
      *
-     * @param endpoints where clients reach it, by listener name
+     * @param endpoints the addresses at which clients reach the node's listeners
      */
     record Node(int id, List<Endpoint> endpoints) {
         public Node {
@@ -91,18 +102,19 @@ public interface Broker {
         }
     }
 
-    /** Where clients reach a listener: the advertised host and port. */
+    /** The advertised host and port at which clients reach a listener. */
     record Endpoint(String listener, String host, int port) {}
 
     /**
-     * A directory of one storage engine.
+     * A directory in which a storage engine keeps logs.
      *
-     * @param engine as topics name it in {@code storage.engine}
-     * @param path absolute
-     * @param totalBytes of its file system; -1 if unknown, or the engine keeps nothing there
-     * @param usableBytes of these, what may still be written; -1 likewise
-     * @param offline why it is out of service; null if it is not
-     * @param logs that it keeps
+     * @param engine the name of the engine, as in the topic config {@code storage.engine}
+     * @param path the absolute path
+     * @param totalBytes the size of the file system, or -1 if it is unknown or the engine stores
+     *     nothing there
+     * @param usableBytes the number of bytes that can still be written, or -1 in the same cases
+     * @param offline the reason why the directory is offline, or null if it is online
+     * @param logs the logs in the directory
      */
     record LogDirectory(
             String engine,
@@ -116,6 +128,6 @@ public interface Broker {
         }
     }
 
-    /** Producer ids {@code first} to {@code first + count - 1}. */
+    /** The producer ids from {@code first} to {@code first + count - 1}, inclusive. */
     record ProducerIdBlock(long first, int count) {}
 }

@@ -5,23 +5,32 @@ package io.mortise.spi.broker;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A message on its way to one session, and how it is delivered there; a view that is valid only
- * during {@link Receiver#deliver}.
+ * A message that is being delivered to one session, together with its delivery options. This is a
+ * view that is valid only during {@link Receiver#deliver}.
  */
 @ProviderType
 public interface Delivery extends StoredMessage {
-    /** Quality of service of this delivery: the lower of published and granted. */
+    /**
+     * Returns the quality of service of this delivery, which is the lower of the published and the
+     * granted QoS.
+     */
     int qos();
 
-    /** The retain flag to show. */
+    /** Returns the retain flag to send to the client. */
     boolean retained();
 
-    /** Sent before with the same identifier. */
+    /** Returns true if the message was sent before with the same delivery id. */
     boolean duplicate();
 
-    /** 1 to 65535 for QoS 1 and 2, unique among what is in flight; 0 for QoS 0. */
+    /**
+     * Returns the id of this delivery. For QoS 1 and 2 it is between 1 and 65535 and unique among
+     * the session's in-flight deliveries. For QoS 0 it is 0.
+     */
     int deliveryId();
 
-    /** Identifiers of the matching subscriptions that have one; empty where none has. */
+    /**
+     * Returns the identifiers of the matching subscriptions. The array is empty if none of them has
+     * an identifier.
+     */
     int[] subscriptionIdentifiers();
 }

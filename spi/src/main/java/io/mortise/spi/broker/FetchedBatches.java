@@ -10,38 +10,38 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.List;
 
 /**
- * Whole batches lent to a reader until {@link #close}, which must be called exactly once, on any
- * thread.
+ * Complete record batches that are lent to a reader until it calls {@link #close}. The reader must
+ * call {@code close} exactly once, and may do so from any thread.
  */
 @ProviderType
 public interface FetchedBatches extends AutoCloseable {
     /**
-     * Base offset of the first batch (which may be below the offset asked for), or the offset asked
-     * for if empty.
+     * Returns the base offset of the first batch, which may be lower than the requested offset. If
+     * there are no batches, returns the requested offset.
      */
     long baseOffset();
 
-    /** Where to read on. */
+    /** Returns the offset at which the next read should start. */
     long nextOffset();
 
-    /** Bytes of all parts; 0 if empty. */
+    /** Returns the total size of all parts in bytes, or 0 if there are no batches. */
     int sizeInBytes();
 
-    /** The bytes in order; every batch lies whole in one part. */
+    /** Returns the parts in order. A batch is never split across parts. */
     List<Part> parts();
 
     @Override
     void close();
 
-    /** A run of bytes. */
+    /** A contiguous range of bytes. */
     sealed interface Part {
-        /** Bytes in this run. */
+        /** Returns the length of this part in bytes. */
         int length();
     }
 
     /**
-     * Bytes in memory between reader and writer index; borrowed from the slice, retain to keep
-     * longer.
+     * A part that is in memory, between the buffer's reader and writer index. The buffer is
+     * borrowed until the batches are closed; retain it to keep it longer.
      */
     record Memory(ByteBuf bytes) implements Part {
         @Override
@@ -50,6 +50,9 @@ public interface FetchedBatches extends AutoCloseable {
         }
     }
 
-    /** Bytes in a file, for zero-copy transfer where {@link StorageFile#channel} is not null. */
+    /**
+     * A part that is in a file. It can be sent by zero-copy transfer if {@link StorageFile#channel}
+     * is not null.
+     */
     record Region(StorageFile file, long position, int length) implements Part {}
 }

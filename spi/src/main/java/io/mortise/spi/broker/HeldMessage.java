@@ -9,14 +9,15 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * A record that is to be {@linkplain HeldMessages held}. Its arrays are not copied: their maker
- * must not change them afterwards.
+ * A record to be {@linkplain HeldMessages held}. The arrays are not copied, so the caller must not
+ * modify them afterwards.
  *
- * @param key null for none
- * @param value null for none
- * @param brokerBuilt whether its {@code m.*} headers are to be believed: false for a client's own
- *     record
- * @param dueMillis when it is appended, since 1970; {@link #UNDECIDED}: when its owner says so
+ * @param key the key, or null if the record has none
+ * @param value the value, or null if the record has none
+ * @param brokerBuilt true if readers may trust the record's {@code m.*} headers; false for a record
+ *     that a client built
+ * @param dueMillis the time at which the record is appended, in milliseconds since the Unix epoch,
+ *     or {@link #UNDECIDED} to hold it until its owner releases it
  */
 public record HeldMessage(
         byte @Nullable [] key,
@@ -24,17 +25,19 @@ public record HeldMessage(
         List<Property> headers,
         boolean brokerBuilt,
         long dueMillis) {
-    /** Due never, unless it is released. */
+    /** The due time of a message that is held until its owner releases it. */
     public static final long UNDECIDED = Long.MAX_VALUE;
 
-    /** A header, whose value may be null as Kafka has it. */
+    /** A record header whose value may be null, as Kafka allows. */
     public record Property(String name, byte @Nullable [] value) {}
 
     public HeldMessage {
         headers = List.copyOf(headers);
     }
 
-    /** One that a protocol's mapping has made. */
+    /**
+     * Creates a message that a protocol plugin has built, so that its reserved headers are trusted.
+     */
     public static HeldMessage of(
             byte @Nullable [] key, byte @Nullable [] value, List<Header> headers, long dueMillis) {
         List<Property> all =

@@ -10,40 +10,51 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Keeps messages aside until they are due, or until their owner has decided. A held message is on
- * the disk and nobody sees it. Then it is appended to its partition, once, with the time of that
- * append as its timestamp. Messages of one partition are appended in the order of their due times,
- * and with equal ones in the order in which they were held. Those of a deleted topic are dropped.
+ * Stores messages outside their topics until they are due, or until their owner releases or cancels
+ * them.
  *
- * <p>Any thread; every call returns at once, and calls of one thread take effect in their order.
- * Stages complete on a thread of the kernel, which must not be blocked, or fail with a {@link
- * io.mortise.spi.RefusedException}; after one that may be retried it is not known whether the call
- * took effect. Whether a client may write to the topic is the caller's to ask.
+ * <p>A held message is stored on disk and is invisible to readers. When it is due, it is appended
+ * to its partition exactly once, with the time of the append as its timestamp. The messages of one
+ * partition are appended in the order of their due times, and messages with equal due times in the
+ * order in which they were held. The messages of a deleted topic are dropped.
+ *
+ * <p>Methods may be called from any thread and return immediately. Calls from one thread take
+ * effect in order. Stages complete on a kernel thread, which must not be blocked, or fail with a
+ * {@link io.mortise.spi.RefusedException}. After a retriable refusal, it is unknown whether the
+ * call took effect. The caller must check that the client is authorized to write to the topic.
  */
 @ProviderType
 public interface HeldMessages {
-    /** How far ahead a due time may be: 366 days. */
+    /** The maximum time by which a due time may be in the future: 366 days. */
     long MOST_DELAY_MILLIS = 366 * 24 * 60 * 60 * 1000L;
 
-    /** The topic config that delays what clients publish without a time of its own. */
+    /**
+     * The name of the topic config that delays messages which clients publish without a due time.
+     */
     String DELAY_CONFIG = "delivery.delay.ms";
 
-    /** Holds one message: see {@link #hold(String, Topic, int, List, Once)}. */
+    /** Holds a single message. See {@link #hold(String, Topic, int, List, Once)}. */
     default CompletionStage<Long> hold(
             String owner, Topic topic, int partition, HeldMessage message) {
         return hold(owner, topic, partition, List.of(message), null);
     }
 
     /**
-     * Holds messages for a partition, all or none.
+     * Holds messages for a partition atomically: either all of them are held, or none.
      *
-     * @param owner who may decide on them: one of few names, such as a protocol's
-     * @param once null: they are held however often this is called
-     * @return once they outlive kill -9, the id of the first; the others' follow it. An id is not
-     *     negative and never given again; -1 if they were held before. Refused as {@code TOO_LARGE}
-     *     past the topic's {@code max.message.bytes}, as {@code INVALID_REQUEST} past {@link
-     *     #MOST_DELAY_MILLIS}, as {@code QUOTA_EXCEEDED} while its topic or tenant holds too many,
-     *     and as {@code BUSY} while too much waits to be written
+     * <p>The stage completes once the messages would survive a broker crash. The call is refused
+     * with {@code TOO_LARGE} if a message exceeds the topic's {@code max.message.bytes}, with
+     * {@code INVALID_REQUEST} if a delay exceeds {@link #MOST_DELAY_MILLIS}, with {@code
+     * QUOTA_EXCEEDED} while the topic or tenant has too many held messages, and with {@code BUSY}
+     * while too much data is waiting to be written.
+     *
+     * @param owner the name under which the messages can be released or cancelled. Use only a few
+     *     distinct names, such as the name of the protocol
+     * @param once the key by which a repeated call is recognized, or null to hold the messages
+     *     again on every call
+     * @return a stage with the id of the first message, or with -1 if the messages were held
+     *     before. The other messages have the following ids. Ids are not negative and are never
+     *     reused
      */
     CompletionStage<Long> hold(
             String owner,
@@ -55,10 +66,10 @@ public interface HeldMessages {
     /**
      * Checks the limits of {@link #hold(String, Topic, int, List, Once)} without storing anything.
      * This is for a caller that stores other data along with the messages and must store both or
-     * neither. Nothing is reserved, so a limit can be exceeded by what is admitted but not yet
-     * held.
+     * neither. Nothing is reserved, so messages that are admitted but not yet held can exceed a
+     * limit.
      *
-     * @return refused for the same reasons as {@code hold}
+     * @return a stage that fails for the same reasons as that of {@code hold}
      */
     default CompletionStage<Admitted> admit(
             String owner,
@@ -82,37 +93,49 @@ public interface HeldMessages {
     }
 
     /**
-     * Decides that an {@linkplain HeldMessage#UNDECIDED undecided} message is to be appended.
+     * Releases an {@linkplain HeldMessage#UNDECIDED undecided} message, so that it is appended when
+     * it is due.
      *
-     * @param dueMillis since 1970; 0: at once
-     * @return true once that outlives kill -9; false if the owner has no such undecided message
+     * @param dueMillis the due time in milliseconds since the Unix epoch, or 0 to append the
+     *     message immediately
+     * @return a stage that completes with true once the decision would survive a broker crash, or
+     *     with false if the owner has no such undecided message
      */
     CompletionStage<Boolean> release(String owner, long id, long dueMillis);
 
     /**
-     * Drops a message that is undecided or not due yet.
+     * Drops a message that is undecided or not yet due.
      *
-     * @return true once that outlives kill -9; false if the owner has none such, or it is too late
+     * @return a stage that completes with true once the cancellation would survive a broker crash,
+     *     or with false if the owner has no such message or it is too late to cancel it
      */
     CompletionStage<Boolean> cancel(String owner, long id);
 
-    /** A message as long as it is held, with its due time of now; otherwise null. */
+    /**
+     * Reads a held message with its current due time. The stage completes with null if the owner
+     * has no such message, or it is no longer held.
+     */
     CompletionStage<@Nullable Held> read(String owner, long id);
 
-    /** The ids of an owner's undecided messages, rising. Looks at all that are held. */
+    /**
+     * Returns the ids of an owner's undecided messages in ascending order. This scans all held
+     * messages.
+     */
     CompletionStage<List<Long>> undecided(String owner);
 
     /**
-     * Makes a repeated call harmless: the last eight numbers of a source are remembered for a day.
+     * A key that makes a repeated call idempotent. The last eight numbers of each source are
+     * remembered for one day.
      *
-     * @param source at most 255 characters
+     * @param source the name of the sender, at most 255 characters
      */
     record Once(String source, long number) {}
 
     /**
-     * A message that is held.
+     * A message that is currently held.
      *
-     * @param heldMillis since when, since 1970
+     * @param heldMillis the time at which the message was first held, in milliseconds since the
+     *     Unix epoch
      */
     record Held(long id, Topic topic, int partition, long heldMillis, HeldMessage message) {}
 }

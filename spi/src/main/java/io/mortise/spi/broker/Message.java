@@ -8,15 +8,16 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 
 /**
- * A message on its way into the log.
+ * A message to be published.
  *
- * @param address where to
- * @param payload the body, between reader and writer index; may be empty
- * @param headers in order, none of them reserved ({@code m.*}) but those that the protocol's
- *     mapping writes; the shared empty list where there are none
- * @param qos 0, 1 or 2 as published
- * @param retained to be kept as the address's retained message
- * @param expirySeconds lifetime, unsigned; -1 for ever
+ * @param address the destination
+ * @param payload the body, between the buffer's reader and writer index; may be empty
+ * @param headers the headers in order, or the shared empty list if there are none. The only
+ *     reserved headers ({@code m.*}) allowed are those that the protocol plugin adds itself
+ * @param qos the quality of service with which the message was published: 0, 1 or 2
+ * @param retained true to store the message as the retained message of its address
+ * @param expirySeconds the lifetime in seconds as an unsigned value, or -1 if the message never
+ *     expires
  */
 public record Message(
         Address address,

@@ -6,26 +6,26 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A reader with a place of its own in one partition, which takes nothing from others. Every method
- * is called on the loop that it was opened with.
+ * Reads one partition from its own position, without affecting other readers. All methods must be
+ * called on the event loop with which the reader was opened.
  */
 @ProviderType
 public interface MessageReader extends AutoCloseable {
-    /** The listener, which had answered false, can take again. */
+    /** Resumes delivery after the listener returned false. */
     void resume();
 
-    /** Nothing more is delivered. */
+    /** Closes the reader. No further messages are delivered. */
     @Override
     void close();
 
-    /** {@link Messages.Listener} for {@link Session#read}. */
+    /** The equivalent of {@link Messages.Listener} for {@link Session#read}. */
     @ConsumerType
     @FunctionalInterface
     interface Listener {
         /**
-         * See {@link Messages.Listener#deliver}.
+         * Offers the next message, with the contract of {@link Messages.Listener#deliver}.
          *
-         * @param delivery as it was published, with no identifier
+         * @param delivery the message as it was published, without a delivery id
          */
         boolean deliver(long offset, Delivery delivery);
     }

@@ -10,46 +10,52 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.concurrent.Executor;
 
-/** Publishing and reading for whoever has no {@link Session}. */
+/** Publishes and reads messages for callers that have no {@link Session}. */
 @ProviderType
 public interface Messages {
     /**
-     * Opens a publisher. Called on {@code loop}.
+     * Opens a publisher. Must be called on {@code loop}.
      *
-     * @param principal whose rights are asked with each publish
-     * @param host the peer's address, as rules name it
-     * @param loop single-threaded
-     * @param publishable runs when publishes are welcome again, after {@link Publisher#publishable}
-     *     was false
-     * @throws io.mortise.spi.RefusedException NOT_READY: the broker is starting or stopping
+     * @param principal the principal whose permissions are checked on each publish
+     * @param host the peer's address, as access rules refer to it
+     * @param loop a single-threaded executor
+     * @param publishable runs when backpressure ends, after {@link Publisher#publishable} returned
+     *     false
+     * @throws io.mortise.spi.RefusedException with {@code NOT_READY} if the broker is starting or
+     *     stopping
      */
     Publisher publisher(Principal principal, String host, Executor loop, Runnable publishable);
 
     /**
-     * Reads a partition from {@code offset} on, or from its start if that is later, and follows it.
-     * Whether the client may is the caller's to ask. Called on {@code loop}, as every method of the
-     * reader is.
+     * Opens a reader that starts at {@code offset}, or at the log start offset if that is higher,
+     * and follows new messages. The caller must check that the client is authorized to read. This
+     * method and all methods of the reader must be called on {@code loop}.
      *
-     * @param loop single-threaded; the listener is told there, never before this returns
+     * @param loop a single-threaded executor on which the listener is called, never before this
+     *     method returns
      */
     MessageReader read(Partition partition, long offset, Executor loop, Listener listener);
 
-    /** Messages by partition and offset; null if this broker keeps no logs. */
+    /** Returns access to messages by partition and offset, or null if this broker keeps no logs. */
     default @Nullable Records records() {
         return null;
     }
 
-    /** Who reads. Every call is made on the reader's loop and must not block. */
+    /**
+     * Receives the messages of a reader. It is called on the reader's event loop and must not
+     * block.
+     */
     @ConsumerType
     @FunctionalInterface
     interface Listener {
         /**
-         * Offers the next message that is as durable as its topic asks. Offsets rise; those between
-         * were compacted, were deleted by retention, cannot be read, or are no messages.
+         * Offers the next message that is as durable as its topic requires. Offsets increase but
+         * may have gaps: the skipped records were compacted, were deleted by retention, are
+         * unreadable, or are not messages.
          *
-         * @param message borrowed: valid during this call
-         * @return false if it cannot be taken now: nothing more is offered until {@link
-         *     MessageReader#resume}
+         * @param message borrowed: valid only during this call
+         * @return false if the listener cannot accept the message now. No further messages are
+         *     offered until {@link MessageReader#resume} is called
          */
         boolean deliver(StoredMessage message);
     }

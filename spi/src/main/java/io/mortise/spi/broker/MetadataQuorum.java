@@ -5,27 +5,27 @@ package io.mortise.spi.broker;
 import java.util.List;
 
 /**
- * The nodes that keep the metadata, as one of them knows it at a moment.
+ * A snapshot of one node's view of the nodes that store the metadata.
  *
- * @param leader id of the voter that orders changes; -1 if none is known
- * @param term grows with each election; 0 where one node has the metadata alone
- * @param voters in order of id
+ * @param leader the id of the voter that orders changes, or -1 if no leader is known
+ * @param term the term, which increases with each election; 0 if a single node stores the metadata
+ * @param voters the voters, ordered by id
  */
 public record MetadataQuorum(int leader, long term, List<Voter> voters) {
     public MetadataQuorum {
         voters = List.copyOf(voters);
     }
 
-    /** Of a node that has the metadata alone. */
+    /** Returns the quorum of a node that stores the metadata alone. */
     public static MetadataQuorum alone(int node, long committed) {
         return new MetadataQuorum(node, 0, List.of(new Voter(node, committed)));
     }
 
     /**
-     * A node that keeps the metadata.
+     * A node that stores the metadata.
      *
-     * @param committed how many entries of the metadata's log it knows to be committed; -1 if that
-     *     is not known here
+     * @param committed the number of metadata log entries that the voter knows to be committed, or
+     *     -1 if the local node does not know that number
      */
     public record Voter(int id, long committed) {}
 }

@@ -14,20 +14,23 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** The log of one partition, on the node that leads it. Any thread; nothing here blocks. */
+/**
+ * The log of one partition on the node that leads it. Methods may be called from any thread, and
+ * none of them blocks.
+ */
 @ProviderType
 public interface Partition {
-    /** Of a partition without retention. */
+    /** A hold that has no effect, for a partition without retention. */
     RetentionHold NO_HOLD =
             new RetentionHold() {
                 @Override
                 public void moveTo(long offset) {
-                    // nothing would go anyway
+                    // Without retention, no records are deleted.
                 }
 
                 @Override
                 public void close() {
-                    // nothing is held
+                    // There is nothing to release.
                 }
             };
 
@@ -37,79 +40,86 @@ public interface Partition {
 
     LogId logId();
 
-    /** Epoch under which this node leads. */
+    /** Returns the epoch in which this node leads the partition. */
     int leaderEpoch();
 
-    /** First offset that can be read. */
+    /** Returns the first offset that can be read. */
     long logStartOffset();
 
     /**
-     * Readers that keep a position see nothing at or past this: everything below is as durable as
-     * the topic asks.
+     * Returns the high watermark. All records below it are as durable as the topic requires.
+     * Readers that keep a position see no records at or above it.
      */
     long highWatermark();
 
     /**
-     * Readers that want committed transactions only see nothing at or past this: at most {@link
-     * #highWatermark}, and no transaction is open below it.
+     * Returns the last stable offset. It is at most the {@link #highWatermark}, and no transaction
+     * is open below it. Readers of committed transactions see no records at or above it.
      */
     default long lastStableOffset() {
         return highWatermark();
     }
 
     /**
-     * The aborted transactions that may have records from {@code from} to below {@code to}, in the
-     * order of their markers; a reader that wants committed transactions only skips those records.
+     * Returns the aborted transactions that may have records from {@code from} (inclusive) to
+     * {@code to} (exclusive), in the order of their markers. Readers of committed transactions must
+     * skip those records.
      */
     default List<AbortedTransaction> abortedTransactions(long from, long to) {
         return List.of();
     }
 
-    /** One past the last sequenced offset. */
+    /** Returns the offset after the last one that was assigned. */
     long logEndOffset();
 
     /**
-     * Bytes of the batches in the log, as its engine counts them: of the last moment's appends some
-     * may be missing. 0 while no log is open. Asks the engine for each range it keeps: for people
-     * and monitoring, not for each message.
+     * Returns the size of the log's batches in bytes as the storage engine reports it, or 0 while
+     * the log is not open. The most recent appends may not be included. This queries every range
+     * that the engine keeps, so use it for administration and monitoring, not for each message.
      */
     default long sizeInBytes() {
-        return 0; // of a partition that keeps nothing
+        return 0; // default for a partition that stores nothing
     }
 
     /**
-     * The greatest timestamp of a record in the log, in milliseconds since 1970; -1 if it has none.
-     * Asks the engine as {@link #sizeInBytes} does, and reads nothing.
+     * Returns the highest record timestamp in the log, in milliseconds since the Unix epoch, or -1
+     * if there is none. Like {@link #sizeInBytes}, this queries the storage engine but reads no
+     * records.
      */
     default long maxTimestampMillis() {
-        return -1; // of a partition that keeps nothing
+        return -1; // default for a partition that stores nothing
     }
 
     /**
-     * What the log consists of, oldest first, the one that is appended to last: the topic's storage
-     * engine may have been changed, and what is older stays where it is until retention lets it go.
-     * Asks the engines, as {@link #sizeInBytes} does; empty while no log is open.
+     * Returns the generations of the log, oldest first, or an empty list while the log is not open.
+     * The last generation receives the appends. When a topic changes its storage engine, older
+     * records stay in the previous engine until retention deletes them. Like {@link #sizeInBytes},
+     * this queries the storage engines.
      */
     default List<Generation> generations() {
-        return List.of(); // of a partition that keeps nothing
+        return List.of(); // default for a partition that stores nothing
     }
 
     /**
-     * Gives batches their place in the log: checks epoch, producer state and bounds, assigns
-     * offsets, stamps, copies. Order of calls is order in the log. For those who keep state beside
-     * it; whoever just appends uses {@link Topic#append}, which knows other nodes.
+     * Appends batches to the log. Checks the leader epoch, the producer state and the limits,
+     * assigns offsets, and then stamps and copies the batches. The order of the calls is the order
+     * in the log.
      *
-     * @param batches borrowed, one or more whole record batches v2 between reader and writer index,
-     *     already validated by the caller (see {@link Origin})
-     * @param expectedLeaderEpoch -1 for any
-     * @param level when {@code callback} is told
-     * @param executor where it is told; callbacks of one partition and executor keep the order of
-     *     appends
-     * @param callback told once, never before this method returns; not told if the result is a
-     *     refusal. Null: nobody wants to know
-     * @param placement filled with the place, or with a refusal that consumed nothing (BUSY: the
-     *     ring is full, see {@link #onCapacity})
-     * @return whether it has a place
+     * <p>This method is for callers that keep state alongside the log. Other callers should use
+     * {@link Topic#append}, which also covers partitions that are led by other nodes.
+     *
+     * @param batches borrowed: one or more complete v2 record batches between the reader and writer
+     *     index, which the caller has already validated (see {@link Origin})
+     * @param expectedLeaderEpoch the required leader epoch, or -1 to accept any
+     * @param level the point at which {@code callback} is called
+     * @param executor runs the callback. Callbacks with the same partition and executor run in the
+     *     order of the appends
+     * @param callback called once, never before this method returns, and not at all if the append
+     *     is refused. May be null
+     * @param placement receives the assigned offsets or the refusal. A refused append consumes no
+     *     offsets. {@code BUSY} means that the in-memory append buffer is full; see {@link
+     *     #onCapacity}
+     * @return true if the batches have offsets, false if the append was refused
      */
     boolean append(
             ByteBuf batches,
@@ -120,7 +130,10 @@ public interface Partition {
             @Nullable AppendCallback callback,
             Placement placement);
 
-    /** The same for those who append now and then: the answer is an object of its own. */
+    /**
+     * Appends batches like the overload with a {@link Placement}, but returns the result as a new
+     * object. This suits callers that append infrequently.
+     */
     default AppendResult append(
             ByteBuf batches,
             int expectedLeaderEpoch,
@@ -134,9 +147,10 @@ public interface Partition {
     }
 
     /**
-     * Ends a producer's transaction in this partition by appending its marker. As {@link #append}
-     * otherwise. A marker may be appended again. It is refused as FENCED_PRODUCER if its epoch is
-     * too old, as FENCED_COORDINATOR if its coordinator's is.
+     * Ends a producer's transaction in this partition by appending its marker. In all other
+     * respects this behaves like {@link #append}. The same marker may be appended more than once.
+     * The marker is refused with {@code FENCED_PRODUCER} if the producer epoch is too old, and with
+     * {@code FENCED_COORDINATOR} if the coordinator epoch is too old.
      */
     default AppendResult endTransaction(
             TransactionEnd end,
@@ -145,37 +159,39 @@ public interface Partition {
             Executor executor,
             @Nullable AppendCallback callback) {
         return AppendResult.refused(
-                new Refusal(Reason.UNSUPPORTED, logId() + " keeps no transactions"));
+                new Refusal(Reason.UNSUPPORTED, logId() + " does not support transactions"));
     }
 
     /**
-     * The idempotent and transactional producers that are remembered, in no order. A copy: for
-     * people and for recovery, not for each message.
+     * Returns the state of the idempotent and transactional producers that the partition tracks, in
+     * no particular order. The result is a copy, so use it for administration and recovery, not for
+     * each message.
      */
     default List<Producer> producers() {
-        return List.of(); // of a partition that remembers none
+        return List.of(); // default for a partition that tracks no producers
     }
 
     /**
-     * Tells {@code task} once, on {@code executor}, when an append that was refused as BUSY is
-     * worth another try.
+     * Runs {@code task} once on {@code executor} when an append that was refused with {@code BUSY}
+     * can be retried.
      */
     void onCapacity(Executor executor, Runnable task);
 
     /**
-     * Reads whole batches from memory, the first being the one that holds {@code offset}.
+     * Reads complete batches from memory, starting with the batch that contains {@code offset}.
      *
-     * @return null if that offset is not in memory (use {@link #read}); the caller releases what it
-     *     gets
+     * @return the batches, which the caller must close, or null if the offset is not in memory. In
+     *     that case, use {@link #read}
      */
     @Nullable FetchedBatches readCached(long offset, int maxBytes, Visibility visibility);
 
     /**
-     * Reads whole batches from wherever they are. At least one batch is returned even if it is
-     * larger than {@code maxBytes}; an empty result means that {@code offset} is the visible end.
+     * Reads complete batches from memory or from storage. At least one batch is returned, even if
+     * it is larger than {@code maxBytes}. An empty result means that {@code offset} is the end of
+     * the visible log.
      *
-     * @param executor where {@code callback} is told, perhaps before this method returns if that is
-     *     the current loop
+     * @param executor runs {@code callback}. If it is the current event loop, the callback may run
+     *     before this method returns
      */
     void read(
             long offset,
@@ -185,77 +201,86 @@ public interface Partition {
             ReadCallback callback);
 
     /**
-     * Where a reader may go on whose read of {@code offset} was refused as CORRUPT: behind the
-     * range that is damaged. -1 if nothing is known to be readable behind it.
+     * Returns the offset after the damaged range, at which a reader can resume if its read of
+     * {@code offset} was refused with {@code CORRUPT}. Returns -1 if no later offset is known to be
+     * readable.
      */
     default long readableAfter(long offset) {
-        return -1; // of a partition that nothing can damage
+        return -1; // default for a partition that cannot be corrupted
     }
 
     /**
-     * Finds the first record with a timestamp of at least {@code timestampMillis}; -1 in the answer
-     * if there is none. Kafka's ListOffsets rules, exact inside batches.
+     * Finds the first record whose timestamp is at least {@code timestampMillis}. The callback
+     * receives the offset -1 if there is no such record. The search follows the rules of Kafka's
+     * ListOffsets and is exact within batches.
      */
     void offsetForTimestamp(long timestampMillis, Executor executor, TimestampCallback callback);
 
-    /** Finds the record with the greatest timestamp (KIP-734). */
+    /** Finds the record with the highest timestamp (KIP-734). */
     void offsetOfMaxTimestamp(Executor executor, TimestampCallback callback);
 
     /**
-     * Where an epoch ended (KIP-101): the largest known epoch not above {@code leaderEpoch} and its
-     * end offset; -1 and -1 if unknown.
+     * Returns the highest known leader epoch that is not above {@code leaderEpoch}, with the offset
+     * at which it ended (KIP-101). Both values are -1 if no such epoch is known.
      */
     EpochEnd endOffsetOf(int leaderEpoch);
 
-    /** Deletes what lies below {@code offset} (Kafka's DeleteRecords); told once when durable. */
+    /**
+     * Deletes the records below {@code offset}, like Kafka's DeleteRecords. The callback is called
+     * once, when the deletion is durable or has been refused.
+     */
     void advanceStart(long offset, Executor executor, AppendCallback callback);
 
     /**
-     * Says that what lies from {@code offset} on is needed. Retention by time, size and records
-     * heeds it as {@code policy} says; {@link #advanceStart} does not.
+     * Registers that the caller needs the records at and above {@code offset}. Retention by time,
+     * size and record count treats the hold according to {@code policy}. {@link #advanceStart}
+     * ignores holds.
      */
     default RetentionHold hold(
             long offset, RetentionHold.Policy policy, RetentionHold.Holder holder) {
-        return NO_HOLD; // a partition that lets go of nothing by itself
+        return NO_HOLD; // default for a partition without retention
     }
 
     /**
-     * Hears that an end moved, at least once after each change, several changes in one call.
+     * Registers a listener for changes of the log's start and end offsets. The listener is called
+     * at least once after each change, and one call may cover several changes.
      *
-     * @param visibility whose end: with anything but {@code SEQUENCED}, appends that nobody may see
-     *     yet are not worth a call
+     * @param visibility the end that the listener follows. Unless this is {@code SEQUENCED}, the
+     *     listener is not called for an append that is not yet visible
      */
     Registration onAdvance(Visibility visibility, Executor executor, AdvanceListener listener);
 
-    /** How far a reader sees. */
+    /** The offset up to which a reader sees records. */
     enum Visibility {
-        /** Up to {@link #highWatermark}: readers that keep a position. */
+        /** Records below the {@link #highWatermark}, for readers that keep a position. */
         COMMITTED,
-        /** Up to {@link #lastStableOffset}: readers of committed transactions. */
+        /** Records below the {@link #lastStableOffset}, for readers of committed transactions. */
         STABLE,
-        /** Up to {@link #logEndOffset}: feeds of QoS 0, coordinators. */
+        /** Records below the {@link #logEndOffset}, for QoS 0 delivery and for coordinators. */
         SEQUENCED
     }
 
-    /** Who built the batches, which says what was checked. */
+    /** The source of appended batches, which determines how they are validated. */
     enum Origin {
         /**
-         * A client's own bytes: structure and records validated, bit 14 clear, idempotence checked
-         * here.
+         * A client built the batches. The caller has validated their structure and records. The
+         * partition checks idempotence, and that attribute bit 14 is clear.
          */
         CLIENT,
-        /** Built by the broker's own code. */
+        /** The broker's own code built the batches. */
         BROKER
     }
 
     /**
-     * Where an append went.
+     * The result of an append.
      *
-     * @param baseOffset of the first record; -1 if refused
-     * @param endOffset one past the last record; -1 if refused
-     * @param logAppendTimeMillis -1 if the records keep their own timestamps
-     * @param duplicate the producer had sent it before; offsets are the earlier ones
-     * @param refusal null if it has a place
+     * @param baseOffset the offset of the first record, or -1 if the append was refused
+     * @param endOffset the offset after the last record, or -1 if the append was refused
+     * @param logAppendTimeMillis the log append time in milliseconds since the Unix epoch, or -1 if
+     *     the records keep their own timestamps
+     * @param duplicate true if the producer had sent the batch before. The offsets are then those
+     *     of the earlier append
+     * @param refusal the reason why the append was refused, or null if the records have offsets
      */
     record AppendResult(
             long baseOffset,
@@ -263,60 +288,71 @@ public interface Partition {
             long logAppendTimeMillis,
             boolean duplicate,
             @Nullable Refusal refusal) {
-        /** Not appended. */
+        /** Returns the result of a refused append. */
         public static AppendResult refused(Refusal refusal) {
             return new AppendResult(-1, -1, -1, false, refusal);
         }
     }
 
-    /** Told when an append reached its level. */
+    /** A callback for the completion of an append. */
     @FunctionalInterface
     interface AppendCallback {
         /**
-         * @param refusal null if it did; otherwise it is unknown whether a later reader will find
-         *     it
+         * Called when the append has reached the requested acknowledgement level or has failed.
+         *
+         * @param refusal null on success. After a failure, it is unknown whether later readers will
+         *     see the records
          */
         void completed(@Nullable Refusal refusal);
     }
 
-    /** Told what was read. */
+    /** A callback for the result of a read. */
     @FunctionalInterface
     interface ReadCallback {
-        /** Exactly one of the two is not null; {@code batches} is the callee's to release. */
+        /**
+         * Called with the result of the read. Exactly one of the arguments is non-null. The
+         * callback takes ownership of {@code batches} and must close them.
+         */
         void completed(@Nullable FetchedBatches batches, @Nullable Refusal refusal);
     }
 
-    /** Told what was found. */
+    /** A callback for the result of a search by timestamp. */
     @FunctionalInterface
     interface TimestampCallback {
         /**
-         * @param offset -1 if none
+         * Called with the result of the search.
+         *
+         * @param offset the offset of the record that was found, or -1 if there is none
          */
         void completed(
                 long offset, long timestampMillis, int leaderEpoch, @Nullable Refusal refusal);
     }
 
-    /** Hears that the log moved. */
+    /** A listener for changes of a partition's offsets. */
     @FunctionalInterface
     interface AdvanceListener {
-        /** High watermark, log end or log start moved, or leadership was lost or won. */
+        /**
+         * Called when the high watermark, the log end offset or the log start offset has changed,
+         * or when this node has gained or lost leadership.
+         */
         void advanced(Partition partition);
     }
 
     /**
-     * A transaction that was aborted.
+     * An aborted transaction.
      *
-     * @param firstOffset of its first record in this partition
+     * @param firstOffset the offset of the transaction's first record in this partition
      */
     record AbortedTransaction(long producerId, long firstOffset) {}
 
     /**
-     * How a transaction ends (KIP-98).
+     * The content of the marker that ends a transaction (KIP-98).
      *
-     * @param commit whether what the producer wrote counts
-     * @param coordinatorEpoch of the coordinator that decided it
-     * @param transactionVersion that the marker keeps to: from 2 on {@code producerEpoch} is above
-     *     that of the transaction's records (KIP-890), before it may be the same
+     * @param commit true to commit the producer's records, false to abort them
+     * @param coordinatorEpoch the epoch of the coordinator that decided the outcome
+     * @param transactionVersion the version of the transaction protocol that the marker follows.
+     *     From version 2 on, {@code producerEpoch} is higher than the epoch of the transaction's
+     *     records (KIP-890). In earlier versions the two may be equal
      */
     record TransactionEnd(
             long producerId,
@@ -326,13 +362,16 @@ public interface Partition {
             int transactionVersion) {}
 
     /**
-     * What a partition remembers of a producer.
+     * The state that a partition keeps for a producer.
      *
-     * @param lastSequence of its last record under that epoch; -1 if there is none
-     * @param lastUseMillis when it last appended, in milliseconds since 1970; after a crash, when
-     *     the log was opened
-     * @param coordinatorEpoch of its last marker; -1 if there is none
-     * @param transactionStartOffset first offset of its open transaction; -1 if it has none
+     * @param lastSequence the sequence number of the producer's last record in this epoch, or -1 if
+     *     there is none
+     * @param lastUseMillis the time of the producer's last append, in milliseconds since the Unix
+     *     epoch. After a crash, this is the time at which the log was opened
+     * @param coordinatorEpoch the coordinator epoch of the producer's last marker, or -1 if there
+     *     is none
+     * @param transactionStartOffset the first offset of the producer's open transaction, or -1 if
+     *     it has none
      */
     record Producer(
             long id,
@@ -343,17 +382,17 @@ public interface Partition {
             long transactionStartOffset) {}
 
     /**
-     * A part of the log that one storage engine keeps.
+     * A part of the log that is kept by one storage engine.
      *
-     * @param number counts the changes of engine, from 0
-     * @param engine as topics name it in {@code storage.engine}
+     * @param number the number of engine changes before this generation, starting at 0
+     * @param engine the name of the engine, as in the topic config {@code storage.engine}
      * @param startOffset the first offset that can be read
-     * @param endOffset one past the last
-     * @param sizeInBytes of its batches
+     * @param endOffset the offset after the last record
+     * @param sizeInBytes the total size of the batches
      */
     record Generation(
             int number, String engine, long startOffset, long endOffset, long sizeInBytes) {}
 
-    /** The end of an epoch. */
+    /** A leader epoch and the offset at which it ended. */
     record EpochEnd(int leaderEpoch, long endOffset) {}
 }

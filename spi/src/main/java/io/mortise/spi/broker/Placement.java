@@ -8,8 +8,9 @@ import io.mortise.spi.broker.Partition.AppendResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an append went, told without an object for each: whoever appends often keeps one, hands it
- * to one append at a time and reads it when that has returned. Not thread-safe.
+ * A reusable holder for the result of an append, which avoids an allocation per append. A caller
+ * that appends frequently keeps one instance, passes it to one append at a time, and reads it after
+ * that append has returned. Not thread-safe.
  */
 public final class Placement {
     private long baseOffset = -1;
@@ -19,44 +20,59 @@ public final class Placement {
     private int leaderEpoch = -1;
     private @Nullable Refusal refusal;
 
-    /** Of the first record; -1 if refused. */
+    /** Returns the offset of the first record, or -1 if the append was refused. */
     public long baseOffset() {
         return baseOffset;
     }
 
-    /** One past the last record; -1 if refused. */
+    /** Returns the offset after the last record, or -1 if the append was refused. */
     public long endOffset() {
         return endOffset;
     }
 
-    /** -1 if the records keep their own timestamps. */
+    /**
+     * Returns the log append time in milliseconds since the Unix epoch, or -1 if the records keep
+     * their own timestamps.
+     */
     public long logAppendTimeMillis() {
         return logAppendTimeMillis;
     }
 
-    /** Whether the producer had sent it before; offsets are the earlier ones. */
+    /**
+     * Returns true if the producer had sent the batch before. The offsets are then those of the
+     * earlier append.
+     */
     public boolean duplicate() {
         return duplicate;
     }
 
-    /** That the place was given under; -1 if refused, and of what was sent before. */
+    /**
+     * Returns the leader epoch in which the offsets were assigned, or -1 if the append was refused
+     * or was a duplicate.
+     */
     public int leaderEpoch() {
         return leaderEpoch;
     }
 
-    /** Null if it has a place. */
+    /** Returns the reason why the append was refused, or null if the records have offsets. */
     public @Nullable Refusal refusal() {
         return refusal;
     }
 
-    /** The partition: it has a new place. */
+    /**
+     * Records newly assigned offsets and their leader epoch, and returns true. Called by the
+     * partition.
+     */
     public boolean placed(long base, long end, long timeMillis, int epoch) {
         placed(base, end, timeMillis, false);
         leaderEpoch = epoch;
         return true;
     }
 
-    /** The partition: it has a place. */
+    /**
+     * Records the offsets of an append without a leader epoch, and returns true. Called by the
+     * partition.
+     */
     public boolean placed(long base, long end, long timeMillis, boolean sentBefore) {
         baseOffset = base;
         endOffset = end;
@@ -67,7 +83,7 @@ public final class Placement {
         return true;
     }
 
-    /** The partition: it has none. */
+    /** Records a refusal and returns false. Called by the partition. */
     public boolean refused(Refusal why) {
         baseOffset = -1;
         endOffset = -1;
@@ -78,7 +94,7 @@ public final class Placement {
         return false;
     }
 
-    /** The same as a value. */
+    /** Returns an immutable copy of the result. */
     public AppendResult result() {
         return new AppendResult(baseOffset, endOffset, logAppendTimeMillis, duplicate, refusal);
     }

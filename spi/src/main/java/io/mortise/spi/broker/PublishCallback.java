@@ -7,12 +7,14 @@ import io.mortise.spi.Refusal;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Told once how a publish went. */
+/** A callback for the result of a publish. */
 @ConsumerType
 @FunctionalInterface
 public interface PublishCallback {
     /**
-     * @param refusal null if it went well
+     * Called once, when the publish has succeeded or was refused.
+     *
+     * @param refusal the reason for the failure, or null on success
      */
     void completed(@Nullable Refusal refusal);
 }

@@ -6,37 +6,41 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Publishes for one client that has no {@link Session}. Every method is called on the loop that it
- * was opened with, and every callback is told there, never before the method returns.
+ * Publishes messages for one client that has no {@link Session}. All methods must be called on the
+ * event loop with which the publisher was opened. Callbacks run on that loop, never before the
+ * method returns.
  */
 @ProviderType
 public interface Publisher extends AutoCloseable {
     /**
-     * Publishes. Messages of one publisher to one partition keep the order of calls.
+     * Publishes a message. The messages of one publisher to one partition keep the order of the
+     * calls.
      *
-     * @param message its payload is taken, always, even on refusal; one that is to be retained is
-     *     refused, as only sessions publish those
-     * @param callback QoS 0: told when it has its place; otherwise once durable. Null: nobody wants
-     *     to know (QoS 0)
+     * @param message the message. The publisher always takes ownership of its payload, even if it
+     *     refuses the message. A message with the retain flag is refused, because only sessions can
+     *     publish retained messages
+     * @param callback called when the offset is assigned (QoS 0) or when the message is durable
+     *     (QoS 1 and 2). May be null at QoS 0
      */
     void publish(Message message, @Nullable PublishCallback callback);
 
     /**
-     * As {@link #publish}, for a protocol whose clients know other resources than topics: it has
-     * asked the rules on those, and the rules on topics are not asked. Never for an address that a
-     * client chose.
+     * Publishes a message like {@link #publish}, but without checking the access rules for topics.
+     * This is for a protocol that exposes resources other than topics and has already checked the
+     * rules for those. Never use it for an address that a client chose.
      */
     void publishAuthorized(Message message, PublishCallback callback);
 
     /**
-     * Whether more publishes are welcome. If not, the connection stops reading until the publisher
-     * tells that they are; publishes already read are still taken.
+     * Returns true if the publisher can accept more messages, and false to signal backpressure. The
+     * connection should then stop reading until the callback given to {@link Messages#publisher}
+     * runs. Messages that the connection has already read are still accepted.
      */
     boolean publishable();
 
     /**
-     * Nothing more is published. What was published before goes its way, and its callbacks are
-     * told.
+     * Closes the publisher, so that no further messages are published. Earlier publishes continue,
+     * and their callbacks are still called.
      */
     @Override
     void close();

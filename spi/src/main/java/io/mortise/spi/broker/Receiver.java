@@ -6,34 +6,39 @@ import io.mortise.spi.Refusal;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** The connection end of a session. Every call is made on the session's loop and must not block. */
+/**
+ * The connection's side of a session. All methods are called on the session's event loop and must
+ * not block.
+ */
 @ConsumerType
 public interface Receiver {
     /**
-     * Offers a message.
+     * Offers a message to the connection.
      *
-     * @param delivery borrowed: valid during this call
-     * @return false if it cannot be taken now (the connection is not writable): the kernel keeps
-     *     its place, or drops it if it is QoS 0 beyond the bound, and offers nothing more until
-     *     {@link Session#resume}
+     * @param delivery borrowed: valid only during this call
+     * @return false if the message cannot be accepted now because the connection is not writable.
+     *     The kernel then keeps the message for later, or drops it if it has QoS 0 and the limit
+     *     for such messages is exceeded. No further messages are offered until {@link
+     *     Session#resume} is called
      */
     boolean deliver(Delivery delivery);
 
-    /** Ends a run of deliveries: time to write them out. */
+    /** Called after a series of deliveries, so that the connection can flush them. */
     void flush();
 
     /**
-     * Asks the receiver to let go of an identifier that it had received (QoS 2, PUBREL) before an
-     * interruption.
+     * Asks the connection to send the release (PUBREL) for a QoS 2 delivery that was in flight when
+     * the session was interrupted. Either the client had already confirmed its receipt, or the
+     * message no longer exists.
      */
     void release(int deliveryId);
 
-    /** Publishes are welcome again. */
+    /** Called when backpressure ends and the session accepts publishes again. */
     void publishable();
 
     /**
-     * The session is no longer this connection's (taken over, removed by an operator, the broker
-     * stops).
+     * Called when the connection loses the session: another connection took it over, an operator
+     * removed it, or the broker is stopping.
      */
     void closed(Refusal reason);
 }

@@ -15,53 +15,66 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * The records of partitions as messages, for a protocol whose clients choose partitions and read by
- * offset. Any thread.
+ * Converts between the records of partitions and messages, for protocols whose clients choose
+ * partitions and read by offset. Methods may be called from any thread.
  */
 @ProviderType
 public interface Records {
-    /** A new builder of batches for {@link Topic#append}, with {@link Partition.Origin#BROKER}. */
+    /**
+     * Creates a builder of batches to be passed to {@link Topic#append} with {@link
+     * Partition.Origin#BROKER}.
+     */
     Builder builder();
 
     /**
-     * A new reader of one partition. Whether the client may read is the caller's to ask.
+     * Creates a reader for one partition. The caller must check that the client is authorized to
+     * read.
      *
-     * @param loop single-threaded; every method of the reader is called there
+     * @param loop a single-threaded executor on which all methods of the reader must be called
      */
     Reader reader(Partition partition, Executor loop);
 
     /**
-     * Compiles a condition on headers, in the language of queues' selectors.
+     * Compiles a condition on headers that is written in the selector language of queues.
      *
-     * @return for any thread
-     * @throws IllegalArgumentException saying what is wrong, and where
+     * @return a thread-safe predicate
+     * @throws IllegalArgumentException if the text is invalid. The message gives the problem and
+     *     its position
      */
     Predicate<List<Header>> selector(String text);
 
     /**
-     * Decompresses a body, so that readers of every protocol can use it.
+     * Decompresses a message body, so that readers of every protocol can use it.
      *
-     * @return null if it is malformed, or would be longer than {@code maxBytes}
+     * @return the decompressed body, or null if the input is malformed or the result would exceed
+     *     {@code maxBytes}
      */
     byte @Nullable [] decompress(Compression format, byte[] compressed, int maxBytes);
 
-    /** Formats of compressed bodies. */
+    /** The formats of compressed message bodies. */
     enum Compression {
         LZ4_FRAME,
         ZSTD
     }
 
-    /** Builds one uncompressed batch after the other. Not thread-safe; copies what it is given. */
+    /**
+     * Builds uncompressed record batches, one at a time. It copies the data that it is given. Not
+     * thread-safe.
+     */
     @ProviderType
     interface Builder {
-        /** Starts a batch at the writer index of {@code target}, which stays the caller's. */
+        /**
+         * Starts a batch at the writer index of {@code target}. The caller keeps ownership of the
+         * buffer.
+         */
         void begin(ByteBuf target);
 
         /**
-         * Adds a record.
+         * Adds a record to the current batch.
          *
-         * @param timestampMillis since 1970
-         * @param headers reserved ones ({@code m.*}) are believed by readers: never a client's
+         * @param timestampMillis the timestamp in milliseconds since the Unix epoch
+         * @param headers the headers. Readers trust reserved headers ({@code m.*}), so never
+         *     include any that came from a client
          */
         void add(
                 long timestampMillis,
@@ -69,44 +82,50 @@ public interface Records {
                 byte @Nullable [] value,
                 List<Header> headers);
 
-        /** Ends the batch, which has a record at least. */
+        /** Finishes the current batch, which must contain at least one record. */
         void finish();
     }
 
     /**
-     * Reads ranges of one partition, up to its {@linkplain Partition#lastStableOffset stable end}.
+     * Reads ranges of one partition, up to its {@linkplain Partition#lastStableOffset last stable
+     * offset}.
      */
     @ProviderType
     interface Reader extends AutoCloseable {
         /**
-         * Shows the messages from {@code offset} on that one read brings. Markers, aborted
-         * transactions and what compaction has taken are passed over. The visitor is told on the
-         * loop, before this returns if they are in memory.
+         * Performs one read that starts at {@code offset} and passes its messages to the visitor.
+         * Transaction markers, aborted transactions and compacted records are skipped. The visitor
+         * is called on the reader's event loop, and before this method returns if the messages are
+         * in memory.
          *
-         * @param maxBytes of batches to read; one is read however large it is. What came from a
-         *     disk and was not taken is kept for the next call
+         * @param maxBytes the maximum size of the batches to read. At least one batch is read,
+         *     regardless of its size. Data that was read from disk but not accepted by the visitor
+         *     is cached for the next call
          */
         void read(long offset, int maxBytes, Visitor visitor);
 
-        /** Gives back what is kept. Reads under way end as they would have. */
+        /** Releases the cached data. Reads in progress complete normally. */
         @Override
         void close();
     }
 
-    /** Sees the messages of one read. Must not block. */
+    /** Receives the messages of one read. Its methods must not block. */
     @ConsumerType
     interface Visitor {
         /**
-         * @param message borrowed: valid during this call
-         * @return false if it is not taken: the read ends before it
+         * Offers the next message.
+         *
+         * @param message borrowed: valid only during this call
+         * @return false to decline the message, which ends the read before it
          */
         boolean visit(StoredMessage message);
 
         /**
-         * Told once, last.
+         * Called once, as the last call of the read.
          *
-         * @param nextOffset where to read on; the offset asked for if there was nothing
-         * @param refusal null unless the log could not be read
+         * @param nextOffset the offset at which the next read should start, or the requested offset
+         *     if there was nothing to read
+         * @param refusal the reason why the log could not be read, or null on success
          */
         void ended(long nextOffset, @Nullable Refusal refusal);
     }

@@ -10,32 +10,40 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Someone's need of what a partition holds from an offset on, against its retention; closing ends
- * it. Kept in memory only: whoever needs something says so again after a start. Any thread.
+ * Registers with retention that a reader needs a partition's records from a given offset on.
+ * Closing the hold ends it. Holds are kept only in memory and must be registered again after a
+ * restart. Methods may be called from any thread.
  */
 @ProviderType
 public interface RetentionHold extends Registration {
-    /** What lies below {@code offset} is needed no more; never goes back. */
+    /**
+     * Declares that the records below {@code offset} are no longer needed. A hold never moves
+     * backwards.
+     */
     void moveTo(long offset);
 
-    /** What becomes of a need that retention meets. */
+    /** Determines what happens when retention reaches records that are held. */
     enum Policy {
-        /** Retention waits, however much that keeps. */
+        /** Retention waits for the hold to move, regardless of how much data accumulates. */
         PIN,
-        /** Retention goes on, and the holder is told what it lost. */
+        /** Retention deletes the records, and the holder is notified of the range that it lost. */
         DROP_OLDEST,
-        /** Retention waits until the holder has brought elsewhere what it needs of it. */
+        /** Retention waits until the holder has copied the records that it needs elsewhere. */
         RESCUE
     }
 
-    /** Who holds. */
+    /** The owner of a hold, which is notified when held records are deleted. */
     @ConsumerType
     interface Holder {
         /**
-         * DROP_OLDEST, or any policy when someone deletes records on purpose: what lies from {@code
-         * from} to below {@code to} is gone; the stage is not waited for. RESCUE: it is about to
-         * go, once the stage completes; if that fails, the holder is asked again. Called aside; the
-         * hold moves to {@code to} by itself.
+         * Notifies the holder about the records from {@code from} (inclusive) to {@code to}
+         * (exclusive). Called on a background thread. The hold moves to {@code to} automatically.
+         *
+         * <p>With {@code DROP_OLDEST}, or with any policy after an explicit deletion of records,
+         * the records are already deleted and the kernel does not wait for the returned stage.
+         *
+         * <p>With {@code RESCUE}, retention deletes the records once the stage completes. If the
+         * stage fails, this method is called again.
          */
         CompletionStage<Void> leaves(Partition partition, long from, long to);
     }

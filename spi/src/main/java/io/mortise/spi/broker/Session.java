@@ -10,134 +10,147 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.List;
 
 /**
- * One connected session. Every method is called on its loop, and every callback is told there,
- * never before the method returns. What a callback confirms is durable if the session or the
- * message asks for it.
+ * A session that is attached to a connection. All methods must be called on the session's event
+ * loop. Callbacks run on that loop, never before the method returns. An operation that a callback
+ * confirms is durable if the session or the message requires durability.
  */
 @ProviderType
 public interface Session {
-    /** Whether an earlier session was resumed. */
+    /** Returns true if an earlier session was resumed. */
     boolean present();
 
     /**
-     * Begins delivery: first what is in flight from before ({@link Receiver#deliver} with the
-     * duplicate flag, {@link Receiver#release}), then the backlog, then live. Called once, after
-     * the client was told that it is connected.
+     * Starts delivery. Deliveries that were still in flight are repeated first, through {@link
+     * Receiver#deliver} with the duplicate flag and through {@link Receiver#release}. The backlog
+     * follows, and then new messages. Call this once, after the connection has been confirmed to
+     * the client.
      */
     void start();
 
     /**
-     * Publishes. Messages of one session to one partition keep the order of calls.
+     * Publishes a message. The messages of one session to one partition keep the order of the
+     * calls.
      *
-     * @param message its payload is taken, always, even on refusal
-     * @param callback QoS 0: told when it has its place; otherwise once durable. Null: nobody wants
-     *     to know (QoS 0)
+     * @param message the message. The session always takes ownership of its payload, even if it
+     *     refuses the message
+     * @param callback called when the offset is assigned (QoS 0) or when the message is durable
+     *     (QoS 1 and 2). May be null at QoS 0
      */
     void publish(Message message, @Nullable PublishCallback callback);
 
     /**
-     * As {@link #publish}, for a protocol whose clients know other resources than topics: it has
-     * asked the rules on those, and the rules on topics are not asked. Never for an address that a
-     * client chose.
+     * Publishes a message like {@link #publish}, but without checking the access rules for topics.
+     * This is for a protocol that exposes resources other than topics and has already checked the
+     * rules for those. Never use it for an address that a client chose.
      */
     void publishAuthorized(Message message, PublishCallback callback);
 
     /**
-     * Publishes exactly once (QoS 2): an identifier that is known and not yet released publishes
-     * nothing again.
+     * Publishes a message exactly once (QoS 2). If the identifier is already known and has not been
+     * released, the message is not published again.
      *
-     * @param identifier 1 to 65535
-     * @param message taken
+     * @param identifier the packet identifier, from 1 to 65535
+     * @param message the message. The session takes ownership of its payload
      */
     void publishExactlyOnce(int identifier, Message message, PublishCallback callback);
 
     /**
-     * Forgets an identifier of {@link #publishExactlyOnce}.
+     * Releases an identifier that was passed to {@link #publishExactlyOnce}.
      *
-     * @param callback told once it is durably forgotten; {@code known} says whether there was such
-     *     an identifier
+     * @param callback called once the release is durable. Its argument {@code known} is true if the
+     *     session had the identifier
      */
     void release(int identifier, ReleaseCallback callback);
 
     /**
-     * Whether more publishes are welcome. If not, the connection stops reading until {@link
-     * Receiver#publishable}; publishes already read are still taken.
+     * Returns true if the session can accept more publishes, and false to signal backpressure. The
+     * connection should then stop reading until {@link Receiver#publishable} is called. Messages
+     * that the connection has already read are still accepted.
      */
     boolean publishable();
 
     /**
-     * Adds or replaces subscriptions, answering each in order, then sends retained messages as
-     * asked.
+     * Adds or replaces subscriptions and reports the result of each, in order. Retained messages
+     * are then sent as the subscriptions request.
      */
     void subscribe(List<Subscription> subscriptions, SubscribeCallback callback);
 
-    /** Removes subscriptions, answering for each whether it was there. */
+    /** Removes subscriptions and reports for each filter whether it was subscribed. */
     void unsubscribe(List<AddressFilter> filters, UnsubscribeCallback callback);
 
     /**
-     * The delivery is done: QoS 1 acknowledged, or QoS 2 completed. An unknown identifier is
-     * ignored.
+     * Completes a delivery, after the client has acknowledged it (QoS 1) or completed it (QoS 2).
+     * An unknown identifier is ignored.
      */
     void acknowledge(int deliveryId);
 
     /**
-     * The receiver has it (QoS 2, PUBREC): never delivered again; {@code callback} is told when
-     * that is durable. {@code known} is false for an identifier that is not in flight.
+     * Records that the client has received a QoS 2 delivery (PUBREC), so that it is never delivered
+     * again.
+     *
+     * @param callback called once the receipt is durable. Its argument {@code known} is false if
+     *     the identifier is not in flight
      */
     void received(int deliveryId, ReleaseCallback callback);
 
-    /** The receiver, which had answered false, can take again. */
+    /** Resumes delivery after {@link Receiver#deliver} returned false. */
     void resume();
 
     /**
-     * Reads a partition from {@code offset} on, or from its start if that is later, and follows it.
-     * Whether the client may is the caller's to ask, and so is closing it before the session.
+     * Opens a reader that starts at {@code offset}, or at the log start offset if that is higher,
+     * and follows new messages. The caller must check that the client is authorized to read, and
+     * must close the reader before it closes the session.
      */
     MessageReader read(Partition partition, long offset, MessageReader.Listener listener);
 
-    /** Replaces the expiry given at opening. */
+    /** Replaces the session expiry interval that was given when the session was opened. */
     void updateExpiry(long expirySeconds);
 
     /**
-     * Ends the connection's hold on the session; nothing is delivered after this. Does nothing
-     * after {@link Receiver#closed}.
+     * Detaches the connection from the session. No messages are delivered afterwards. Has no effect
+     * after {@link Receiver#closed} was called.
      */
     void close(End end);
 
-    /** How a connection ended. */
+    /** The way in which a connection ended. */
     enum End {
-        /** The client said goodbye: its will is dropped. */
+        /** The client disconnected normally. Its will is discarded. */
         NORMAL,
-        /** The client said goodbye and asked for its will. */
+        /** The client disconnected normally and requested that its will be published. */
         WITH_WILL,
-        /** Everything else: the will is published. */
+        /** The connection ended in any other way. The will is published. */
         ABNORMAL
     }
 
-    /** Told how a publish went. */
+    /** A callback for the result of a publish. */
     @FunctionalInterface
     interface PublishCallback extends io.mortise.spi.broker.PublishCallback {}
 
-    /** Told that an identifier's step is durable. */
+    /** A callback that is called when a step of the QoS 2 handshake is durable or was refused. */
     @FunctionalInterface
     interface ReleaseCallback {
         void completed(boolean known, @Nullable Refusal refusal);
     }
 
-    /** Told how subscribing went. */
+    /** A callback for the result of a subscribe request. */
     @FunctionalInterface
     interface SubscribeCallback {
         /**
-         * @param refusals as many as subscriptions, null where granted
+         * Called with the result of each subscription.
+         *
+         * @param refusals one element per requested subscription, which is null if the subscription
+         *     was granted
          */
         void completed(List<@Nullable Refusal> refusals);
     }
 
-    /** Told how unsubscribing went. */
+    /** A callback for the result of an unsubscribe request. */
     @FunctionalInterface
     interface UnsubscribeCallback {
         /**
-         * @param existed as many as filters
+         * Called with the result of the request.
+         *
+         * @param existed one element per filter, which is true if the subscription existed
          */
         void completed(List<Boolean> existed, @Nullable Refusal refusal);
     }

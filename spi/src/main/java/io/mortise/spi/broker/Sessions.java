@@ -14,24 +14,25 @@ import java.util.concurrent.Executor;
 @ProviderType
 public interface Sessions {
     /**
-     * Opens or resumes a session, taking it over from an earlier connection with the same tenant
-     * and client id (which hears {@link Receiver#closed} with TAKEN_OVER first). All later calls on
-     * the session and its receiver are made on {@code request.loop()}, where {@code callback} is
-     * told too, once whatever it promises is durable.
+     * Opens or resumes a session. If another connection has the session with the same tenant and
+     * client id, that connection first receives {@link Receiver#closed} with {@code TAKEN_OVER}.
+     *
+     * <p>The callback is called on {@code request.loop()}, once the session state that it confirms
+     * is durable. All later calls to the session and its receiver are made on that loop as well.
      */
     void open(SessionRequest request, Receiver receiver, OpenCallback callback);
 
     /**
-     * What a connection asks for.
+     * The parameters with which a connection opens a session.
      *
-     * @param clientId not empty
-     * @param loop the connection's event loop; single-threaded
-     * @param cleanStart forget what an earlier session kept
-     * @param expirySeconds keep the session this long after the connection ended; 0 not at all,
-     *     0xFFFFFFFF for ever
-     * @param receiveMaximum messages of QoS 1 and 2 that may be unacknowledged at once
-     * @param will published if the connection ends without {@link Session.End#NORMAL}; its payload
-     *     is taken
+     * @param clientId the client id, which must not be empty
+     * @param loop the connection's event loop, which must be single-threaded
+     * @param cleanStart true to discard the state of an earlier session
+     * @param expirySeconds how long the session is kept after the connection ends. With 0 it ends
+     *     with the connection, and with 0xFFFFFFFF it never expires
+     * @param receiveMaximum the maximum number of unacknowledged deliveries with QoS 1 and 2
+     * @param will the message to publish unless the connection ends with {@link
+     *     Session.End#NORMAL}, or null. The session takes ownership of its payload
      */
     record SessionRequest(
             Principal principal,
@@ -44,16 +45,19 @@ public interface Sessions {
             @Nullable Will will) {}
 
     /**
-     * A will (MQTT 5.0, section 3.1.2.5).
+     * A Will Message (MQTT 5.0, section 3.1.2.5).
      *
-     * @param delaySeconds after the end of the connection; never after the end of the session
+     * @param delaySeconds the delay between the end of the connection and the publication. The will
+     *     is published no later than the end of the session
      */
     record Will(Message message, long delaySeconds) {}
 
-    /** Told once, on the loop. */
+    /** A callback for the result of opening a session. */
     @FunctionalInterface
     interface OpenCallback {
-        /** Exactly one of the two is not null. */
+        /**
+         * Called once, on the connection's event loop. Exactly one of the arguments is non-null.
+         */
         void completed(@Nullable Session session, @Nullable Refusal refusal);
     }
 }

@@ -12,53 +12,65 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.List;
 
 /**
- * A message as it was published, whoever reads it; a view that is valid only during the call that
- * shows it.
+ * A message as it was published, independent of its reader. This is a view that is valid only
+ * during the call that passes it.
  */
 @ProviderType
 public interface StoredMessage {
-    /** Where it is in its partition; -1 for one that is shown without its log. */
+    /**
+     * Returns the offset of the message in its partition, or -1 if the message is presented without
+     * its log.
+     */
     default long offset() {
         return -1;
     }
 
-    /** Where it was published to. */
+    /** Returns the address to which the message was published. */
     Address address();
 
-    /** The body; borrowed, retain to keep. */
+    /** Returns the body. The buffer is borrowed; retain it to keep it after the call. */
     ByteBuf payload();
 
     /**
-     * User headers and properties; without the reserved ones. The shared empty list where there are
-     * none.
+     * Returns the user headers and properties, without the reserved headers. Returns the shared
+     * empty list if there are none.
      */
     List<Header> headers();
 
     /**
-     * What the mapping of the protocol that published it left for readers of the same protocol: the
-     * value of the reserved header {@code m.<letter>}, or null. Borrowed.
+     * Returns the value of the reserved header {@code m.<letter>}, or null if it is absent. A
+     * protocol plugin uses such headers to pass data from its publishers to its readers. The buffer
+     * is borrowed.
      */
     default @Nullable ByteBuf reserved(char letter) {
-        return null; // of a message that was never in a log
+        return null; // default for a message that was never in a log
     }
 
-    /** Seconds it may still live, at least 1; -1 for ever. */
+    /**
+     * Returns the remaining lifetime in seconds, which is at least 1, or -1 if the message never
+     * expires.
+     */
     long remainingExpirySeconds();
 
-    /** Whether the publisher said that the payload is UTF-8 text. */
+    /** Returns true if the publisher declared the payload to be UTF-8 text. */
     boolean utf8Payload();
 
-    /** Milliseconds since 1970. */
+    /** Returns the timestamp in milliseconds since the Unix epoch. */
     long timestampMillis();
 
     /**
-     * What an earlier reader attached to the same message in this pass, or null: lets one encoding
-     * serve a whole fan-out.
+     * Returns the encoding that an earlier reader attached to this message during the current
+     * fan-out, or null if there is none. Attachments let all subscribers of a fan-out share one
+     * encoding.
      *
-     * @param kind tells encodings apart, from 0 to 15
+     * @param kind a number from 0 to 15 that distinguishes encodings
      */
     @Nullable ReferenceCounted attachment(int kind);
 
-    /** Attaches an encoding; taken, released at the end of the pass. */
+    /**
+     * Attaches an encoding for later readers in the current fan-out. The message takes ownership of
+     * the encoding, and releases it when the fan-out ends or another encoding of the same kind
+     * replaces it.
+     */
     void attach(int kind, ReferenceCounted encoding);
 }

@@ -3,12 +3,13 @@
 package io.mortise.spi.broker;
 
 /**
- * One subscription of a session (MQTT 5.0, section 3.8.3.1).
+ * A subscription of a session (MQTT 5.0, section 3.8.3.1).
  *
- * @param maximumQos 0, 1 or 2
- * @param noLocal do not deliver what the same session published
- * @param retainAsPublished keep the retain flag as published
- * @param identifier 0 for none
+ * @param maximumQos the maximum quality of service: 0, 1 or 2
+ * @param noLocal true to exclude the messages that the same session published
+ * @param retainAsPublished true to deliver messages with the retain flag that they were published
+ *     with
+ * @param identifier the subscription identifier, or 0 if there is none
  */
 public record Subscription(
         AddressFilter filter,
@@ -17,7 +18,10 @@ public record Subscription(
         boolean retainAsPublished,
         RetainHandling retainHandling,
         int identifier) {
-    /** Whether retained messages are sent at subscribe; ordinals are MQTT 5.0's values. */
+    /**
+     * Determines whether retained messages are sent when a client subscribes. The ordinals are the
+     * values that MQTT 5.0 defines.
+     */
     public enum RetainHandling {
         SEND,
         SEND_IF_NEW,

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * A topic as it is now; one object per topic while it lives, whose answers follow the metadata. Any
- * thread.
+ * A live view of a topic. There is one instance for the lifetime of each topic, and its methods
+ * reflect the current metadata. Methods may be called from any thread.
  */
 @ProviderType
 public interface Topic {
@@ -29,49 +29,58 @@ public interface Topic {
 
     String name();
 
-    /** Invisible to filters; publishing by clients is refused. */
+    /**
+     * Returns true if the topic is internal. Filters do not match an internal topic, and clients
+     * cannot publish to it.
+     */
     boolean internal();
 
     int partitionCount();
 
     /**
-     * A partition that this node leads, or null if it leads it not or not yet.
+     * Returns the partition with the given index, or null if this node does not lead it or does not
+     * lead it yet.
      *
-     * @throws IndexOutOfBoundsException below 0 or at or past {@link #partitionCount}
+     * @throws IndexOutOfBoundsException if the index is negative or not less than {@link
+     *     #partitionCount}
      */
     @Nullable Partition partition(int index);
 
     /**
-     * Whether it is this node that is to lead a partition. Then {@link #partition} is null only
-     * while the log is not open; otherwise another node has it.
+     * Returns true if this node is the assigned leader of the partition. In that case, {@link
+     * #partition} returns null only while the log is not open. Otherwise, another node leads the
+     * partition.
      */
     default boolean ledHere(int partition) {
-        return true; // of a broker with one node
+        return true; // default for a single-node broker
     }
 
     /**
-     * Completes when every partition that this node leads serves, or has failed to: whoever has to
-     * see all of them at a start waits for it.
+     * Returns a stage that completes when every partition led by this node has either opened or
+     * failed to open. Callers that need all partitions at startup should wait for it.
      */
     default CompletionStage<Void> opened() {
         return CompletableFuture.completedFuture(null);
     }
 
     /**
-     * Appends to a partition, wherever it is led. If that is here, the answer is there at once;
-     * otherwise it takes its time. Whoever wants batches in order appends the next one when the
-     * last one is answered. For those who keep state beside the log, and have to know the place of
-     * a batch before anybody appends another one, there is {@link Partition#append}.
+     * Appends batches to a partition, regardless of which node leads it. If this node is the
+     * leader, the result is available immediately; otherwise it arrives later. To keep batches in
+     * order, start an append only after the previous one has its result.
      *
-     * @param batches borrowed, as there
-     * @param level when {@code callback} is told
-     * @param executor where {@code callback} and {@code answered} are told
-     * @param callback told once, after the answer; not if that is a refusal. Null: nobody wants to
-     *     know
-     * @param placement filled with the answer: the place, or a refusal that consumed nothing (BUSY:
-     *     see {@link #onCapacity}); not to be used for anything else until then
-     * @param answered run once when the answer is there, if it was not when this returned
-     * @return whether {@code placement} has the answer
+     * <p>Callers that keep state alongside the log, and must know the offsets of a batch before any
+     * other append happens, should use {@link Partition#append}.
+     *
+     * @param batches borrowed, as for {@link Partition#append}
+     * @param level the point at which {@code callback} is called
+     * @param executor runs {@code callback} and {@code answered}
+     * @param callback called once, after the result is available, and not at all if the append is
+     *     refused. May be null
+     * @param placement receives the assigned offsets or the refusal, and must not be reused until
+     *     then. A refused append consumes no offsets. For {@code BUSY}, see {@link #onCapacity}
+     * @param answered runs once when the result is available, but only if this method returned
+     *     false
+     * @return true if {@code placement} already contains the result
      */
     default boolean append(
             int partition,
@@ -99,23 +108,29 @@ public interface Topic {
     }
 
     /**
-     * Runs {@code task} once, on {@code executor}, when an append to that partition which was
-     * refused as BUSY is worth another try.
+     * Runs {@code task} once on {@code executor} when an append to the partition that was refused
+     * with {@code BUSY} can be retried.
      */
     default void onCapacity(int partition, Executor executor, Runnable task) {
         Partition led = partition(partition);
         if (led != null) {
             led.onCapacity(executor, task);
         } else {
-            executor.execute(task); // to hear why
+            executor.execute(task); // the retry reports why the partition is unavailable
         }
     }
 
     Durability durability();
 
-    /** The configs set on this topic itself; the rest is default. */
+    /**
+     * Returns the configs that are set explicitly on this topic. All others have their defaults.
+     */
     Map<String, String> configs();
 
-    /** The value in force. */
+    /**
+     * Returns the effective value of a config.
+     *
+     * @throws io.mortise.spi.RefusedException with {@code INVALID_CONFIG} if the key is unknown
+     */
     String config(String key);
 }

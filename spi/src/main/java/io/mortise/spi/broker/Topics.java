@@ -16,80 +16,87 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * The topics. Look-ups read this node's image of the metadata, without lock or wait; changes
- * complete when committed and applied here, or fail with a {@link io.mortise.spi.RefusedException}.
- * Stages complete on the metadata thread: go on with {@code thenAcceptAsync(..., loop)}.
+ * Finds, creates, changes and deletes topics.
+ *
+ * <p>Lookups read this node's image of the metadata without locking or blocking. A change completes
+ * when it is committed and applied on this node, or fails with a {@link
+ * io.mortise.spi.RefusedException}. Stages complete on the metadata thread, so continue with {@code
+ * thenAcceptAsync(..., loop)}.
  */
 @ProviderType
 public interface Topics {
-    /** The topic of that name, internal ones too, or null. */
+    /** Returns the topic with the given name, which may be internal, or null if there is none. */
     @Nullable Topic find(TenantId tenant, String name);
 
-    /** The topic of that id, or null. */
+    /** Returns the topic with the given id, or null if there is none. */
     @Nullable Topic find(TopicId id);
 
-    /** All topics of a tenant, internal ones too. */
+    /** Returns all topics of a tenant, including the internal ones. */
     Collection<Topic> all(TenantId tenant);
 
-    /** Creates a topic as an explicit request does. */
+    /** Creates a topic that was requested explicitly. */
     CompletionStage<Topic> create(TopicSpec spec);
 
-    /** Checks everything that {@link #create} would check, and creates nothing. */
+    /** Performs all checks of {@link #create} without creating the topic. */
     CompletionStage<Void> validate(TopicSpec spec);
 
     /**
-     * Creates a topic because someone used it, with the configuration of {@code topics.defaults},
-     * within the tenant's bound on auto-created topics (QUOTA_EXCEEDED past it); concurrent calls
-     * for one name share one creation.
+     * Creates a topic on its first use, with the configuration in {@code topics.defaults}. The call
+     * is refused with {@code QUOTA_EXCEEDED} if the tenant has reached its limit of automatically
+     * created topics. Concurrent calls for the same name share one creation.
      */
     CompletionStage<Topic> createAutomatically(TenantId tenant, String name);
 
-    /** As {@link #createAutomatically(TenantId, String)}; see {@link TopicSpec#exactName}. */
+    /**
+     * Creates a topic like {@link #createAutomatically(TenantId, String)}, with a choice of how its
+     * name is compared. See {@link TopicSpec#exactName}.
+     */
     default CompletionStage<Topic> createAutomatically(
             TenantId tenant, String name, boolean exactName) {
-        return createAutomatically(tenant, name); // for a broker that compares all names exactly
+        return createAutomatically(tenant, name); // default if all names are compared exactly
     }
 
     /** Deletes a topic and its logs, even if queues or sessions lose messages. */
     CompletionStage<Void> delete(TopicId id);
 
     /**
-     * Deletes a topic unless queues or persistent sessions have messages pending in it; then it
-     * fails as {@code IN_USE}, naming some of them. Consumer groups do not prevent the deletion.
-     * Use this for the requests of clients.
+     * Deletes a topic unless queues or persistent sessions have messages pending in it. In that
+     * case the stage fails with {@code IN_USE}, and the message names some of them. Consumer groups
+     * do not prevent the deletion. Use this method for client requests.
      */
     default CompletionStage<Void> deleteIfUnneeded(TopicId id) {
-        return delete(id); // for a broker without queues and sessions
+        return delete(id); // default for a broker without queues and sessions
     }
 
-    /** Raises the number of partitions to {@code total}. */
+    /** Increases the number of partitions to {@code total}. */
     CompletionStage<Void> addPartitions(TopicId id, int total);
 
-    /** Sets (or with a null value resets) configs; all or nothing. */
+    /** Changes configs atomically. A null value resets a config to its default. */
     CompletionStage<Void> alterConfig(TopicId id, Map<String, @Nullable String> changes);
 
-    /** Checks everything that {@link #alterConfig} would check, and changes nothing. */
+    /** Performs all checks of {@link #alterConfig} without changing the topic. */
     CompletionStage<Void> validateConfig(TopicId id, Map<String, @Nullable String> changes);
 
-    /** Partitions of a topic that is created without a number of its own. */
+    /** Returns the number of partitions that a new topic gets unless it specifies one. */
     int defaultPartitions();
 
-    /** Every config a topic may have. */
+    /** Returns the definitions of all topic configs. */
     List<ConfigKey> configKeys();
 
     /**
-     * Hears of every change after it was applied; first, on registration, of every topic that there
-     * is.
+     * Registers a listener that is notified of every change after it has been applied. On
+     * registration, the listener is first notified of every existing topic.
      */
     Registration onChange(Executor executor, TopicListener listener);
 
     /**
-     * What a new topic is to be.
+     * The specification of a new topic.
      *
-     * @param partitions -1 for the default
-     * @param internal invisible to filters, publishing by clients refused
-     * @param exactName whether the name may differ from another topic's only in {@code .} and
-     *     {@code _}, which Kafka's rules forbid
+     * @param partitions the number of partitions, or -1 for the default
+     * @param internal true for a topic that filters do not match and to which clients cannot
+     *     publish
+     * @param exactName true to allow a name that differs from another topic's only in {@code .} and
+     *     {@code _}, which Kafka's naming rules forbid
      */
     record TopicSpec(
             TenantId tenant,
@@ -102,7 +109,7 @@ public interface Topics {
             configs = Map.copyOf(configs);
         }
 
-        /** With a name that follows Kafka's rules. */
+        /** Creates a specification whose name must follow Kafka's naming rules. */
         public TopicSpec(
                 TenantId tenant,
                 String name,
@@ -114,16 +121,16 @@ public interface Topics {
     }
 
     /**
-     * A topic config.
+     * The definition of a topic config.
      *
-     * @param type one of {@code string}, {@code int}, {@code long}, {@code boolean}, {@code
-     *     double}, {@code list} (comma between values)
+     * @param type one of {@code string}, {@code int}, {@code long}, {@code boolean}, {@code double}
+     *     and {@code list} (comma-separated values)
      */
     record ConfigKey(String name, String type, String defaultValue, String doc) {}
 
-    /** Hears of changes, on the executor it was registered with. */
+    /** A listener for topic changes. It is called on the executor with which it was registered. */
     interface TopicListener {
-        /** Created, or its partitions or configs changed. */
+        /** Called when a topic was created, or when its partitions or configs changed. */
         void changed(Topic topic);
 
         void deleted(Topic topic);

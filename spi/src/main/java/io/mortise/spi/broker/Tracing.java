@@ -10,72 +10,76 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Where a protocol tells of its messages, so that they get spans in the trace that their header
- * {@code traceparent} names. Ask {@link #active} first: all else makes objects. Messages are
- * borrowed and never changed. Any thread; nothing blocks.
+ * Receives a protocol's reports of published and delivered messages, and creates spans for them in
+ * the trace that their {@code traceparent} header identifies.
+ *
+ * <p>Check {@link #active} first, because all other methods allocate objects. Messages are borrowed
+ * and never modified. Methods may be called from any thread, and none of them blocks.
  */
 @ProviderType
 public interface Tracing {
-    /** Of a broker that knows no tracing. */
+    /** An instance that is never active, for a broker without tracing. */
     Tracing NONE = () -> false;
 
-    /** Whether a tracing plugin runs. One volatile read. */
+    /** Returns true if a tracing plugin is running. This costs one volatile read. */
     boolean active();
 
     /**
-     * A message is about to be published.
+     * Reports that a message is about to be published.
      *
-     * @return what to publish it with instead of {@code callback}, which it tells; that itself if
-     *     the message is not traced
+     * @return the callback to publish the message with. It wraps {@code callback}, or is {@code
+     *     callback} itself if the message is not traced
      */
     default PublishCallback publishing(Peer peer, Message message, PublishCallback callback) {
         return callback;
     }
 
     /**
-     * One record batch of a client is about to be appended.
+     * Reports that one record batch from a client is about to be appended.
      *
-     * @param batch between reader and writer index, checked
-     * @return to be told once how that went; null if none of its records is traced
+     * @param batch the validated batch, between the reader and writer index
+     * @return a callback to be called once with the result of the append, or null if none of the
+     *     records is traced
      */
     default @Nullable Appending appending(Peer peer, String topic, int partition, ByteBuf batch) {
         return null;
     }
 
     /**
-     * A message was written for a client.
+     * Reports that a message was written to a client.
      *
-     * @param queue that it came from; null if it came by a subscription
-     * @param again the client may have had it before
+     * @param queue the queue that the message came from, or null if it came from a subscription
+     * @param again true if the client may have received the message before
      */
     default void delivered(
             Peer peer, StoredMessage message, @Nullable String queue, boolean again) {}
 
     /**
-     * Whole batches go to a client. Their parts in files are not read, and get no spans.
+     * Reports that complete batches are being sent to a client. Parts that are in files are not
+     * read, so their records get no spans.
      *
-     * @param from the offset that the client asked for: it passes over earlier records
+     * @param from the offset that the client requested. The client skips earlier records
      */
     default void fetched(
             Peer peer, String topic, int partition, FetchedBatches batches, long from) {}
 
     /**
-     * The client that publishes or receives.
+     * The client that publishes or receives a message.
      *
-     * @param protocol in lower case, as {@code mqtt}
-     * @param clientId as the client calls itself; may be empty
-     * @param host its address
+     * @param protocol the protocol name in lower case, such as {@code mqtt}
+     * @param clientId the id that the client gave for itself; may be empty
+     * @param host the client's address
      */
     record Peer(String protocol, TenantId tenant, String clientId, String host) {}
 
-    /** A batch with traced records on its way into the log. */
+    /** An append in progress whose batch contains traced records. */
     @ProviderType
     interface Appending {
         /**
-         * It is as durable as was asked, or is refused.
+         * Reports that the batch has reached the requested durability or was refused.
          *
-         * @param baseOffset of its first record; -1 if refused
-         * @param refusal null if it went well
+         * @param baseOffset the offset of the first record, or -1 if the batch was refused
+         * @param refusal the reason for the failure, or null on success
          */
         void completed(long baseOffset, @Nullable Refusal refusal);
     }

@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The services of the broker that protocols, connectors and the administration stand on: topics,
- * partitions, sessions. Buffers are Netty's; channels are not known here.
+ * The broker services on which protocols, connectors and the administration are built: topics,
+ * partitions and sessions. This package uses Netty's buffers, but not its channels.
  */
 @NullMarked
 @Version("0.2.6")

@@ -7,40 +7,49 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.List;
 
 /**
- * Carries records to another system ({@link SinkConnector}) or from one ({@link SourceConnector}).
- * Any thread, with the plugin's loader as context loader.
+ * Transfers records to an external system ({@link SinkConnector}) or from one ({@link
+ * SourceConnector}). Methods may be called from any thread, with the plugin's class loader as the
+ * context class loader.
  */
 @ConsumerType
 public interface Connector {
-    /** What a definition says as {@code type}; unique in its plugin. */
+    /**
+     * Returns the name by which a connector definition selects this connector as its {@code type}.
+     * It must be unique within the plugin.
+     */
     String name();
 
-    /** For people who choose, in a sentence. */
+    /** Returns a one-sentence description for users who are choosing a connector. */
     String description();
 
     /**
-     * Its settings, in the order in which a form shows them. Those that all connectors have are the
-     * broker's and not among them. A connector that does itself what one of these says, such as
-     * {@code transforms}, names it here: then the broker leaves it alone.
+     * Returns the connector's settings, in the order in which a form shows them. The list omits the
+     * settings common to all connectors, which the broker handles. If the connector implements a
+     * common setting itself, such as {@code transforms}, it lists that setting here and the broker
+     * does not apply it.
      */
     List<Setting> settings();
 
     /**
-     * Looks for what does not go together. Each setting by itself has been checked as {@link
-     * Setting} says. Does not touch the other system.
+     * Checks the settings for invalid combinations. The broker has already validated each setting
+     * against its {@link Setting}. Must not contact the external system.
      */
     default List<SettingFault> validate(Settings settings) {
         return List.of();
     }
 
     /**
-     * Reaches the other system and looks whether a task could do its work there; changes nothing.
-     * Blocks, and is interrupted if it takes long.
+     * Connects to the external system and checks that a task could run there, without changing
+     * anything. This method may block, and is interrupted if it takes too long.
      *
-     * @throws Exception it could not, with the reason in plain words
+     * @throws Exception if a task could not run. The message gives the reason in terms that a user
+     *     understands
      */
     void test(TaskContext context) throws Exception;
 
-    /** What holds when tasks, broker or the other system die at any moment. */
+    /**
+     * Returns the delivery guarantee that holds even if tasks, the broker or the external system
+     * crash at any time.
+     */
     Guarantee guarantee(Settings settings);
 }

@@ -12,31 +12,33 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** What a plugin offers that connects other systems; found by {@link java.util.ServiceLoader}. */
+/** The entry point of a connector plugin, discovered through {@link java.util.ServiceLoader}. */
 @ConsumerType
 public interface ConnectorProvider {
     /**
-     * Called once, before anything else, when the plugin starts.
+     * Called once when the plugin starts, before any other method.
      *
-     * @param directory of the plugin's own, below the data directory; made by whoever needs it
-     * @return closed when the plugin stops, after its tasks have ended
+     * @param directory the plugin's own directory below the data directory. The plugin must create
+     *     it if it needs it
+     * @return a registration that is closed when the plugin stops, after its tasks have ended
      */
     default Registration start(PluginContext context, Path directory) throws Exception {
         return () -> {};
     }
 
     /**
-     * Its connectors: a sink, a source, or one for each of several systems. A connector whose
-     * definition names no type is the first one. Asked whenever somebody wants to know: the answer
-     * may change while the plugin runs.
+     * Returns the plugin's connectors, such as a sink, a source, or one for each of several
+     * systems. The first connector is used for definitions that have no type. The broker calls this
+     * method whenever it needs the list, so the result may change while the plugin runs.
      */
     List<Connector> connectors();
 
     /**
-     * The connector that a definition means: the one that its {@code type} names, or the first.
+     * Returns the connector that a definition's {@code type} names, or the first connector if the
+     * definition has no type.
      *
-     * @param settings as they were written
-     * @return null if it names none of these
+     * @param settings the settings as the user wrote them
+     * @return the connector, or null if no connector of this plugin matches
      */
     default @Nullable Connector find(Map<String, String> settings) {
         String type = settings.get("type");

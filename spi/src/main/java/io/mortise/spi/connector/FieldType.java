@@ -9,10 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The type that a field of a JSON value has in the system it came from.
+ * The type that a field of a JSON value has in its source system.
  *
- * @param precision the total digits of a decimal, or 0 if they are not limited
- * @param scale the digits after the decimal point
+ * @param precision the total number of digits of a decimal, or 0 if it is unlimited
+ * @param scale the number of digits after the decimal point
  * @param array whether the field is an array of this type, with one or more dimensions
  * @param unchanged whether the record is an update that neither changed the field nor contains its
  *     value. A sink must keep the stored value or reject the record.
@@ -33,17 +33,17 @@ public record FieldType(Kind kind, int precision, int scale, boolean array, bool
         UUID,
         /** Base64 text. */
         BYTES,
-        /** ISO 8601 text, or days since 1970. A trailing Z has no meaning. */
+        /** ISO 8601 text, or days since the Unix epoch. A trailing Z has no meaning. */
         DATE,
         /** ISO 8601 text, or milliseconds since midnight. A trailing Z has no meaning. */
         TIME,
         /** Like {@link #TIME}, but it may be negative or exceed 24 hours, as in MySQL. */
         DURATION,
-        /** Months, days and seconds, as text that PostgreSQL reads. */
+        /** Months, days and seconds, as text that PostgreSQL accepts. */
         INTERVAL,
         /** Date and time without a zone, as ISO 8601 text. A trailing Z has no meaning. */
         LOCAL_TIMESTAMP,
-        /** An instant, as ISO 8601 text or milliseconds since 1970. */
+        /** An instant, as ISO 8601 text or milliseconds since the Unix epoch. */
         TIMESTAMP,
         /** Any JSON value. */
         JSON,

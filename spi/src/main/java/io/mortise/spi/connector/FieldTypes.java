@@ -23,9 +23,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The source's types for the fields of a JSON value. They travel in the record header {@value
- * #HEADER}, for example as {@code id=int32&price=decimal(10,2)&after/day=date}. Names are
- * URL-encoded, and a slash leads into an object or array. Immutable.
+ * The types that the fields of a JSON value have in the source system. They are carried in the
+ * record header {@value #HEADER}, for example as {@code
+ * id=int32&price=decimal(10,2)&after/day=date}. Names are URL-encoded, and a slash descends into an
+ * object or array. Immutable.
  */
 public final class FieldTypes {
     /** The name of the record header. */
@@ -34,7 +35,7 @@ public final class FieldTypes {
     /** The types of a record without that header. */
     public static final FieldTypes NONE = new FieldTypes(Map.of());
 
-    /** Entries of a header beyond this number are ignored. */
+    /** The maximum number of entries that are read from a header. Further entries are ignored. */
     public static final int MAX_FIELDS = 4096;
 
     private static final int MAX_DEPTH = 200;
@@ -74,7 +75,7 @@ public final class FieldTypes {
         return byPath;
     }
 
-    /** Returns the types of the value's own fields by name, without the {@link #removed} ones. */
+    /** Returns the types of the top-level fields by name, without the {@link #removed} ones. */
     public Map<String, FieldType> topLevel() {
         return topLevel;
     }
@@ -89,7 +90,7 @@ public final class FieldTypes {
         return removed;
     }
 
-    /** Returns the types inside a field. */
+    /** Returns the types of the fields nested in the given field, with paths relative to it. */
     public FieldTypes below(String field) {
         return move(
                 path ->
@@ -98,7 +99,10 @@ public final class FieldTypes {
                                 : List.of());
     }
 
-    /** Returns the same types under other paths. An empty path drops its type. */
+    /**
+     * Returns the same types with their paths mapped by a function. A type whose new path is empty
+     * is dropped.
+     */
     public FieldTypes move(UnaryOperator<List<String>> newPath) {
         Map<List<String>, FieldType> moved = new LinkedHashMap<>();
         byPath.forEach((path, type) -> moved.put(newPath.apply(path), type));
@@ -114,7 +118,7 @@ public final class FieldTypes {
         return PLACEHOLDER.equals(text) || BINARY_PLACEHOLDER.equals(text);
     }
 
-    /** Encodes the types. The header can be shared by many records. */
+    /** Encodes the types as a record header, which many records can share. */
     public Header toHeader() {
         var text = new StringJoiner("&");
         byPath.forEach(
@@ -149,7 +153,10 @@ public final class FieldTypes {
         return new FieldTypes(types);
     }
 
-    /** Reads the header of records, and parses it only when it changes. Not thread-safe. */
+    /**
+     * Reads the types from record headers, and parses the header only when its value changes. Not
+     * thread-safe.
+     */
     public static final class Reader {
         private byte[] header = new byte[0];
         private FieldTypes types = NONE;

@@ -7,12 +7,12 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.List;
 
 /**
- * What a plugin offers that knows formats of keys and values; found by {@link
- * java.util.ServiceLoader}. Every connector can use them, by {@code key.format} and {@code
- * value.format}.
+ * The entry point of a plugin that provides formats for keys and values, discovered through {@link
+ * java.util.ServiceLoader}. Every connector can select these formats with the settings {@code
+ * key.format} and {@code value.format}.
  */
 @ConsumerType
 public interface FormatProvider {
-    /** Always the same. */
+    /** Returns the plugin's formats. The result must be the same on every call. */
     List<RecordFormat> formats();
 }

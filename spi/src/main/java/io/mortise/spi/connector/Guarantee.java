@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.connector;
 
-/** How often a record arrives whatever dies. */
+/** The delivery guarantee of a connector, which holds regardless of which component crashes. */
 public enum Guarantee {
-    /** Once. */
+    /** Each record is delivered exactly once. */
     EXACTLY_ONCE,
-    /** Once, or again after a failure. */
+    /** Each record is delivered, but may be duplicated after a failure. */
     AT_LEAST_ONCE,
-    /** Once, or not after a failure. */
+    /** No record is duplicated, but a record may be lost after a failure. */
     AT_MOST_ONCE
 }

@@ -6,16 +6,19 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.function.Consumer;
 
-/** A list of entries that only grows, kept in the broker's log. Any thread. */
+/**
+ * An append-only list of entries that is stored in the broker's log. Methods may be called from any
+ * thread.
+ */
 @ProviderType
 public interface Journal {
     /**
-     * Adds an entry; it is durable when this returns.
+     * Appends an entry and blocks until it is durable.
      *
-     * @throws io.mortise.spi.RefusedException it is not
+     * @throws io.mortise.spi.RefusedException if the entry could not be made durable
      */
     void append(byte[] entry);
 
-    /** Shows all entries, oldest first. Blocks. */
+    /** Passes all entries to the consumer, oldest first. This method blocks. */
     void read(Consumer<byte[]> each);
 }

@@ -7,11 +7,11 @@ import io.mortise.spi.record.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Headers whose value is null, as Kafka allows. Their {@link Header#value} is an empty array, so
- * only connectors that distinguish null from empty need this class.
+ * Support for headers whose value is null, which Kafka allows. Their {@link Header#value} is an
+ * empty array, so only connectors that distinguish null from empty need this class.
  */
 public final class NullHeaders {
-    /** Recognized by its identity. */
+    /** The sentinel for a null value, compared by identity. */
     private static final byte[] NULL = new byte[0];
 
     private NullHeaders() {}

@@ -6,8 +6,8 @@ import java.util.Objects;
 
 /**
  * Thrown by {@link SinkTask#put} when only the first records of a batch were written. The broker
- * stores the positions after those records and retries the rest. For sinks whose positions the
- * broker keeps.
+ * stores the positions after those records and retries the rest. It is intended for sinks whose
+ * positions the broker stores.
  */
 public final class PartialWriteException extends RetriableException {
     private static final long serialVersionUID = 1L;

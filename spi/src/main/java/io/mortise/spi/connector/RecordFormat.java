@@ -7,36 +7,44 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.List;
 
 /**
- * A format of keys and values in topics. Any thread, with the plugin's loader as context loader.
+ * A format of the keys and values in topics. Methods may be called from any thread, with the
+ * plugin's class loader as the context class loader.
  */
 @ConsumerType
 public interface RecordFormat {
-    /** What a definition says as {@code value.format}: of [a-z0-9-]. */
+    /**
+     * Returns the name by which a connector definition selects this format, as in {@code
+     * value.format}. It consists of characters from {@code [a-z0-9-]}.
+     */
     String name();
 
-    /** For people who choose, in a sentence. */
+    /** Returns a one-sentence description for users who are choosing a format. */
     String description();
 
-    /** What it needs to be told; written behind {@code key.format.} and {@code value.format.}. */
+    /**
+     * Returns the format's settings. Users write their names with the prefix {@code key.format.} or
+     * {@code value.format.}.
+     */
     List<Setting> settings();
 
     /**
-     * Makes a converter for one task.
+     * Creates a converter for one task.
      *
-     * @throws IllegalArgumentException a setting is wrong, in plain words
+     * @throws IllegalArgumentException if a setting is invalid. The message is shown to the user
      */
     Converter converter(Settings settings);
 
     /**
-     * Converts keys or values; one thread at a time. Tombstones never come here. What does not fit
-     * is answered with an IllegalArgumentException that says in plain words why.
+     * Converts keys or values to and from JSON. It is used by one thread at a time and is never
+     * called for tombstones. For data that it cannot convert, it throws an {@link
+     * IllegalArgumentException} whose message explains the problem to the user.
      */
     @ConsumerType
     interface Converter {
-        /** For a sink: from what the topic has. */
+        /** Converts the bytes stored in a topic to JSON, for a sink. */
         byte[] toJson(byte[] bytes);
 
-        /** For a source: to what the topic is to have. */
+        /** Converts JSON from a source to the bytes to be stored in a topic. */
         byte[] fromJson(byte[] json);
     }
 }

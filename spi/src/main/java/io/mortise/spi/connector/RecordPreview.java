@@ -3,7 +3,7 @@
 package io.mortise.spi.connector;
 
 /**
- * What a sink would do with one record.
+ * Describes what a sink would do with one record.
  *
  * @param action a verb in lower case, such as {@code insert}, {@code delete} or {@code reject}
  * @param target the table, collection or index; may be empty
@@ -16,7 +16,7 @@ public record RecordPreview(String action, String target, String content, String
         return new RecordPreview("reject", "", "", reason);
     }
 
-    /** Creates the preview of a record that is left out on purpose. */
+    /** Creates the preview of a record that is skipped intentionally. */
     public static RecordPreview skipped(String reason) {
         return new RecordPreview("skip", "", "", reason);
     }

@@ -5,9 +5,10 @@ package io.mortise.spi.connector;
 import io.mortise.spi.connector.SinkTask.RejectedRecord;
 
 /**
- * Thrown by {@link SinkTask#put} at a record that the other system will never take, if {@code
- * errors.tolerance} is {@code none}: those before it in the list are safe, it and those behind it
- * are not written. The connector stops there and goes on there when it is restarted.
+ * Thrown by {@link SinkTask#put} for a record that the external system will never accept, if {@code
+ * errors.tolerance} is {@code none}. The records before it in the list are durable, and neither it
+ * nor any later record has been written. The connector stops at this record, and resumes there when
+ * it is restarted.
  */
 public final class RejectedRecordException extends Exception {
     private static final long serialVersionUID = 1L;

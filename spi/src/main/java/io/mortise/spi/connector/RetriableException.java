@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.connector;
 
-/** The other system is away or busy: worth another try. */
+/**
+ * Signals a temporary failure: the external system is unavailable or busy, and the operation should
+ * be retried.
+ */
 public class RetriableException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.connector;
 
-/** The other system is away or busy; the same records will be offered again. */
+/**
+ * Signals that the external system is unavailable or busy. The broker passes the same records to
+ * the sink again.
+ */
 public final class RetriableSinkException extends RetriableException {
     private static final long serialVersionUID = 1L;
 

@@ -7,18 +7,21 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * One setting of a connector. The broker checks by it what people write, shows it as JSON Schema,
- * and fills in defaults. Made by {@link #text}, {@link #integer}, {@link #flag} and {@link #list},
- * and refined by the other methods, each of which returns a changed copy.
+ * The definition of one connector setting. The broker uses it to validate user input, to generate a
+ * JSON Schema and to fill in defaults.
  *
- * @param name with {@code .*} at its end: all settings that begin so; {@code *} alone: whatever
- *     there is
- * @param defaultValue null: none; then it must be given if it is {@code required}
- * @param choices allowed values, whatever their case; empty: any
- * @param condition {@code NAME=VALUE} or {@code NAME=VALUE|VALUE}: has a meaning only then, and is
- *     refused otherwise
- * @param secret never shown, never logged
- * @param group heading of a form
+ * <p>Create a setting with {@link #text}, {@link #integer}, {@link #flag} or {@link #list}, and
+ * refine it with the other methods, each of which returns a modified copy.
+ *
+ * @param name the name of the setting. A name that ends in {@code .*} covers all settings with that
+ *     prefix, and {@code *} alone covers any setting
+ * @param defaultValue the default, or null if there is none. A {@code required} setting without a
+ *     default must be specified
+ * @param choices the allowed values, compared without regard to case; empty to allow any value
+ * @param condition null, or a condition of the form {@code NAME=VALUE} or {@code NAME=VALUE|VALUE}.
+ *     The setting applies only if the condition holds, and is refused otherwise
+ * @param secret true if the value must never be shown or logged
+ * @param group the heading under which a form shows the setting
  */
 public record Setting(
         String name,
@@ -36,14 +39,14 @@ public record Setting(
         choices = List.copyOf(choices);
     }
 
-    /** What its text stands for. */
+    /** The type of a setting's value. */
     public enum Type {
         TEXT,
-        /** A whole number. */
+        /** An integer. */
         INTEGER,
-        /** true or false. */
+        /** Either {@code true} or {@code false}. */
         FLAG,
-        /** Texts, separated by commas. */
+        /** A comma-separated list of strings. */
         LIST
     }
 
@@ -78,7 +81,7 @@ public record Setting(
                 "");
     }
 
-    /** Must be given. */
+    /** Returns a copy that is required and has no default. */
     public Setting need() {
         return new Setting(
                 name, type, doc, null, true, choices, least, most, condition, secret, group);
@@ -104,7 +107,7 @@ public record Setting(
                 group);
     }
 
-    /** Both ends are allowed. */
+    /** Returns a copy that allows only values in the given range, including both bounds. */
     public Setting between(long smallest, long greatest) {
         return new Setting(
                 name,
@@ -120,7 +123,7 @@ public record Setting(
                 group);
     }
 
-    /** See {@link #condition()}. */
+    /** Returns a copy that applies only if the given condition holds. See {@link #condition()}. */
     public Setting onlyIf(String holds) {
         return new Setting(
                 name,

@@ -3,9 +3,10 @@
 package io.mortise.spi.connector;
 
 /**
- * What is wrong with a setting.
+ * A validation error in a setting.
  *
- * @param setting its name
- * @param message in plain words, with what is allowed; names neither the setting nor a secret
+ * @param setting the name of the setting
+ * @param message a human-readable description of the problem and of the allowed values. It must not
+ *     contain the name of the setting or a secret
  */
 public record SettingFault(String setting, String message) {}

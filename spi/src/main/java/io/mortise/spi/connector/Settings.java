@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Settings of one connector, checked, with defaults filled in. Immutable. */
+/** The validated settings of one connector, with defaults filled in. Immutable. */
 public final class Settings {
     private final Map<String, String> values;
 
@@ -15,29 +15,34 @@ public final class Settings {
         this.values = Map.copyOf(values);
     }
 
-    /** Whether there is a value, given or by default. */
+    /** Returns true if the setting has a non-empty value, whether specified or by default. */
     public boolean has(String name) {
         return !text(name).isEmpty();
     }
 
-    /** Empty if there is none. */
+    /** Returns the value of a setting, or an empty string if it has none. */
     public String text(String name) {
         return values.getOrDefault(name, "");
     }
 
     /**
-     * @throws NumberFormatException there is none
+     * Returns the value of a setting as a number.
+     *
+     * @throws NumberFormatException if the setting has no value or is not an integer
      */
     public long integer(String name) {
         return Long.parseLong(text(name));
     }
 
-    /** Whether it is true. */
+    /** Returns true if the value of the setting is {@code true}, ignoring case. */
     public boolean flag(String name) {
         return Boolean.parseBoolean(text(name));
     }
 
-    /** What stands between commas, without blanks around it and empty ones. */
+    /**
+     * Returns the comma-separated elements of a setting. Surrounding whitespace is removed, and
+     * empty elements are omitted.
+     */
     public List<String> list(String name) {
         return Arrays.stream(text(name).split(",", -1))
                 .map(String::strip)
@@ -45,7 +50,10 @@ public final class Settings {
                 .toList();
     }
 
-    /** Those that begin with {@code prefix}, without it, in the order of their names. */
+    /**
+     * Returns the settings whose names begin with {@code prefix}, sorted by name and with the
+     * prefix removed.
+     */
     public Map<String, String> below(String prefix) {
         var below = new TreeMap<String, String>();
         values.forEach(
@@ -57,12 +65,12 @@ public final class Settings {
         return below;
     }
 
-    /** All of them. */
+    /** Returns all settings. */
     public Map<String, String> all() {
         return values;
     }
 
-    /** Names only: values may be secrets. */
+    /** Returns only the names of the settings, because the values may be secrets. */
     @Override
     public String toString() {
         return "Settings" + new TreeMap<>(values).keySet();

@@ -7,26 +7,32 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.List;
 
-/** Carries records of topics to another system. */
+/** A connector that transfers records from topics to an external system. */
 @ConsumerType
 public interface SinkConnector extends Connector {
-    /** Makes a task, which connects at {@link SinkTask#start}. */
+    /** Creates a task, which does not connect until {@link SinkTask#start} is called. */
     SinkTask task(TaskContext context);
 
     /**
-     * Whether the other system keeps positions with the data, as {@link SinkTask#start} answers
-     * them. Otherwise the broker keeps them, after {@link SinkTask#put} and {@link SinkTask#flush}.
+     * Returns true if the external system stores the positions together with the data, and {@link
+     * SinkTask#start} returns them. Otherwise the broker stores the positions after {@link
+     * SinkTask#put} and {@link SinkTask#flush}.
      */
     default boolean keepsPositions(Settings settings) {
         return false;
     }
 
     /**
-     * Whether offsets have to rise within each partition; then the sink waits at a transaction that
-     * is open. Otherwise it gets what lies behind that one meanwhile, and the transaction's records
-     * when it commits; {@link SinkTask#flush} then answers with one past the offset of the last
-     * record that is safe, in the order they were put. Not asked if it {@link #keepsPositions}. If
-     * the answer turns to true, records behind a transaction that was passed over are put again.
+     * Returns true if offsets must increase within each partition, in which case the sink waits at
+     * an open transaction.
+     *
+     * <p>If this returns false, the sink receives the records that follow an open transaction
+     * without waiting, and the transaction's records when it commits. {@link SinkTask#flush} must
+     * then return the offset of the last durable record plus one, where "last" refers to the order
+     * in which the records were passed to {@code put}.
+     *
+     * <p>This method is not called if {@link #keepsPositions} returns true. If the result changes
+     * to true, the records that follow a skipped transaction are passed to {@code put} again.
      */
     default boolean needsOffsetOrder(Settings settings) {
         return true;

@@ -10,34 +10,34 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a plugin offers that carries records out of topics; found by {@link
- * java.util.ServiceLoader}. Plugins that offer it go on working; new ones offer {@link
- * ConnectorProvider}, which knows sources and more about settings.
+ * The older entry point of a sink connector plugin, discovered through {@link
+ * java.util.ServiceLoader}. It remains supported, but new plugins should implement {@link
+ * ConnectorProvider}, which also supports sources and describes settings in more detail.
  */
 @ConsumerType
 public interface SinkConnectorProvider {
     /**
-     * The connector's settings; {@code name} and {@code topics} are the kernel's and not among
-     * them.
+     * Returns the connector's settings. The list omits {@code name} and {@code topics}, which the
+     * kernel handles.
      */
     List<Setting> settings();
 
     /**
-     * Checks settings without touching the other system.
+     * Validates settings without contacting the external system.
      *
-     * @return faults in plain words, each naming the setting, its value and what is allowed; empty
-     *     if there are none
+     * @return a human-readable message for each error, which names the setting, its value and the
+     *     allowed values; empty if the settings are valid
      */
     List<String> validate(Map<String, String> settings);
 
-    /** Makes a task; connects at {@link SinkTask#start}. */
+    /** Creates a task, which does not connect until {@link SinkTask#start} is called. */
     SinkTask task(PluginContext context, String connectorName, Map<String, String> settings);
 
     /**
-     * One setting.
+     * The definition of one setting.
      *
-     * @param defaultValue null: must be given
-     * @param secret never shown, never logged
+     * @param defaultValue the default, or null if the setting is required
+     * @param secret true if the value must never be shown or logged
      */
     record Setting(
             String name,

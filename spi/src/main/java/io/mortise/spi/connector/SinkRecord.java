@@ -9,14 +9,15 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * A decoded record; arrays are the callee's to keep and not to change.
+ * A decoded record that is passed to a sink. The sink may keep the arrays but must not modify them.
  *
- * @param origin the topic whose record it is: {@code topic}, but for a dead letter that is tried
- *     again, whose {@code topic}, {@code partition} and {@code offset} are where it lies now
- * @param key null if it has none
- * @param value null for a tombstone
+ * @param origin the topic to which the record originally belongs. It equals {@code topic} except
+ *     for a replayed dead letter, whose {@code topic}, {@code partition} and {@code offset} give
+ *     its current location
+ * @param key the key, or null if the record has none
+ * @param value the value, or null for a tombstone
  */
-@SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+@SuppressWarnings("ArrayRecordComponent") // passed through, never compared
 public record SinkRecord(
         String origin,
         String topic,

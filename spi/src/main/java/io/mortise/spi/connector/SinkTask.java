@@ -9,61 +9,68 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One running task. All calls come from one thread at a time, with the plugin's loader as context
- * loader, and may block. A failure is thrown: {@link RetriableException} is tried again with
- * growing pauses (after {@link #stop} and a new {@link #start}), everything else fails the
- * connector until an operator restarts it.
+ * A running task of a sink connector. Methods are called by one thread at a time, with the plugin's
+ * class loader as the context class loader, and may block.
  *
- * <p>What becomes of a record that the other system will never take is decided here and not by the
- * broker: only the connector knows which record of a batch was refused for its data, and rows,
- * offsets and the decision belong to one transaction. Connectors have the setting {@code
- * errors.tolerance} for it: {@code none} throws a {@link RejectedRecordException} at the first such
- * record after those before it are written, {@code all} hands it to {@link Rejections} and goes on.
+ * <p>A task reports a failure by throwing an exception. After a {@link RetriableException}, the
+ * broker calls {@link #stop} and {@link #start} and retries with increasing backoff. Any other
+ * exception fails the connector until an operator restarts it.
+ *
+ * <p>The task, not the broker, handles a record that the external system will never accept. Only
+ * the task knows which record of a batch was refused because of its data, and the rows, the offsets
+ * and that decision belong in one transaction. The setting {@code errors.tolerance} selects the
+ * behaviour. With {@code none}, the task writes the records before the first such record and throws
+ * a {@link RejectedRecordException}. With {@code all}, it passes the record to {@link Rejections}
+ * and continues.
  */
 @ConsumerType
 public interface SinkTask extends AutoCloseable {
     /**
-     * Connects.
+     * Connects to the external system.
      *
-     * @return the next offset to deliver per partition, as stored with the data in the other
-     *     system, of all partitions that it knows: dead letters that are tried again come from
-     *     others than those that were asked for. A partition that is absent begins at the log's
-     *     start, or where the broker knows it to be if it keeps the positions
+     * @return the next offset to deliver for each partition, as stored with the data in the
+     *     external system. The map must include all partitions known there, because replayed dead
+     *     letters come from partitions other than the requested ones. A partition that is absent
+     *     starts at the log start offset, or at the stored position if the broker stores the
+     *     positions
      */
     Map<SinkPartition, Long> start(List<SinkPartition> partitions) throws Exception;
 
     /**
-     * Writes records of one or several partitions, in order per partition, with their offsets in
-     * one transaction. When it returns, they are safe.
+     * Writes records and their offsets in one transaction. The records come from one or more
+     * partitions and are in order within each partition. They must be durable when this method
+     * returns, unless the task buffers them and reports its progress through {@link #flush}.
      *
-     * @param rejections told of records that cannot ever be written, before their offsets are
+     * @param rejections receives the records that can never be written, before their offsets are
      *     committed
      */
     void put(List<SinkRecord> records, Rejections rejections) throws Exception;
 
     /**
-     * Asked after each {@link #put}, and at least every second while nothing comes: for sinks that
-     * gather records before they write them.
+     * Reports the progress of a sink that buffers records before it writes them. Called after each
+     * {@link #put}, and at least once per second while no records arrive.
      *
-     * @return the next offset per partition, behind what is safe; null: all that was put is
+     * @return the offset after the last durable record of each partition, or null if all records
+     *     passed to {@code put} are durable
      */
     default @Nullable Map<SinkPartition, Long> flush() throws Exception {
         return null;
     }
 
     /**
-     * The last call before {@link #stop}, unless the task has failed: a sink that gathers records
-     * may write what it has.
+     * Lets a sink that buffers records write the remaining ones. This is the last call before
+     * {@link #stop}, and is omitted if the task has failed.
      *
-     * @return as {@link #flush}
+     * @return the positions, as for {@link #flush}
      */
     default @Nullable Map<SinkPartition, Long> finish() throws Exception {
         return flush();
     }
 
     /**
-     * Changes positions that the other system keeps; called after {@link #start} and followed by
-     * {@link #stop}. Those of a sink that keeps none are the broker's to change.
+     * Changes the positions that the external system stores. Called after {@link #start} and
+     * followed by {@link #stop}. If the sink does not store its positions, the broker changes them
+     * itself.
      */
     default void moveTo(Map<SinkPartition, Long> positions) throws Exception {
         throw new UnsupportedOperationException("this connector's positions cannot be changed");
@@ -71,7 +78,7 @@ public interface SinkTask extends AutoCloseable {
 
     /**
      * Identifies the row that a record would replace or delete, without writing anything. Called
-     * only if the connector {@link SinkConnector#replacesRows}.
+     * only if {@link SinkConnector#replacesRows} returns true.
      *
      * @return an object that is equal for all records of one row, or null if the record replaces
      *     nothing or is invalid
@@ -80,7 +87,7 @@ public interface SinkTask extends AutoCloseable {
         return null;
     }
 
-    /** Disconnects; may be followed by {@link #start}. */
+    /** Disconnects from the external system. {@link #start} may be called again afterwards. */
     void stop();
 
     @Override
@@ -89,18 +96,18 @@ public interface SinkTask extends AutoCloseable {
     /** A partition of a topic. */
     record SinkPartition(String topic, int partition) {}
 
-    /** Takes what the other system will never take. */
+    /** Receives the records that the external system will never accept. */
     interface Rejections {
         /**
-         * Counts and reports records, and keeps them as dead letters if the connector is to. They
-         * are safe when it returns.
+         * Counts and reports rejected records, and stores them as dead letters if the connector is
+         * configured to. The dead letters are durable when this method returns.
          *
-         * @throws io.mortise.spi.RefusedException they cannot be kept now: commit nothing, and pass
-         *     it on
+         * @throws io.mortise.spi.RefusedException if the dead letters cannot be stored now. The
+         *     task must commit nothing and let the exception propagate
          */
         void add(List<RejectedRecord> records);
     }
 
-    /** A record that the other system will never take. */
+    /** A record that the external system will never accept, with the reason. */
     record RejectedRecord(SinkRecord source, String why) {}
 }

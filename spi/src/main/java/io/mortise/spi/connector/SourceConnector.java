@@ -6,25 +6,30 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.Map;
 
-/** Carries records of another system to topics. */
+/** A connector that transfers records from an external system to topics. */
 @ConsumerType
 public interface SourceConnector extends Connector {
     /**
-     * Makes a task, which connects at {@link SourceTask#start}. Each task finds its share of the
-     * work by {@link TaskContext#index} and {@link TaskContext#count}.
+     * Creates a task, which does not connect until {@link SourceTask#start} is called. Each task
+     * determines its share of the work from {@link TaskContext#index} and {@link
+     * TaskContext#count}.
      */
     SourceTask task(TaskContext context);
 
     /**
-     * How a topic is to be made that a record is for and that does not exist yet.
+     * Returns how to create a topic that a record is addressed to and that does not exist yet.
      *
-     * @return its configuration, and {@code partitions}; empty: as everybody's
+     * @return the topic configs, and optionally {@code partitions}; empty to use the broker's
+     *     defaults
      */
     default Map<String, String> topicConfig(Settings settings, String topic) {
         return Map.of();
     }
 
-    /** How many tasks the work can be divided among, {@code most} at most. */
+    /**
+     * Returns the number of tasks among which the work can be divided, which must not exceed {@code
+     * most}.
+     */
     default int tasks(Settings settings, int most) {
         return 1;
     }

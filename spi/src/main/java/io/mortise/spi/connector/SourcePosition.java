@@ -3,9 +3,10 @@
 package io.mortise.spi.connector;
 
 /**
- * Where a source goes on.
+ * The position at which a source resumes reading. The connector defines the format of both
+ * components.
  *
- * @param partition of the other system (a table, a file, a queue), in the connector's own words
- * @param offset behind the record, in the connector's own words
+ * @param partition a partition of the external system, such as a table, a file or a queue
+ * @param offset the position after the record within that partition
  */
 public record SourcePosition(String partition, String offset) {}

@@ -9,15 +9,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * A record for a topic; arrays are handed over.
+ * A record that a source produces for a topic. The broker takes ownership of the arrays.
  *
- * @param partition of the topic; -1: by the key, as for everybody who publishes
- * @param timestampMillis since 1970; -1: when it is appended
- * @param key null if it has none
- * @param value null for a tombstone
- * @param position committed together with the record; null: none
+ * @param partition the partition of the topic, or -1 to choose it by the key, as for any other
+ *     publisher
+ * @param timestampMillis the timestamp in milliseconds since the Unix epoch, or -1 to use the time
+ *     of the append
+ * @param key the key, or null if the record has none
+ * @param value the value, or null for a tombstone
+ * @param position the source position to commit together with the record, or null if there is none
  */
-@SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+@SuppressWarnings("ArrayRecordComponent") // passed through, never compared
 public record SourceRecord(
         String topic,
         int partition,

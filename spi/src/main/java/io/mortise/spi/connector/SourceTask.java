@@ -10,41 +10,44 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * A running task that brings records. All calls come from one thread at a time, with the plugin's
- * loader as context loader, and may block; the thread is interrupted if the task is to end and does
- * not. A failure is thrown: {@link RetriableException} is tried again with growing pauses (after
- * {@link #stop} and a new {@link #start}), everything else fails the task until an operator
- * restarts it.
+ * A running task of a source connector. Methods are called by one thread at a time, with the
+ * plugin's class loader as the context class loader, and may block. The thread is interrupted if
+ * the task must stop and the current call does not return.
+ *
+ * <p>A task reports a failure by throwing an exception. After a {@link RetriableException}, the
+ * broker calls {@link #stop} and {@link #start} and retries with increasing backoff. Any other
+ * exception fails the task until an operator restarts it.
  */
 @ConsumerType
 public interface SourceTask extends AutoCloseable {
     /**
-     * Connects, and goes on behind what was committed.
+     * Connects to the external system and resumes after the committed positions.
      *
-     * @param positions the last committed {@link SourcePosition#offset} by {@link
-     *     SourcePosition#partition}, of all tasks of the connector; empty at the first start
+     * @param positions the last committed {@link SourcePosition#offset} of each {@link
+     *     SourcePosition#partition}, across all tasks of the connector; empty at the first start
      */
     void start(Map<String, String> positions) throws Exception;
 
     /**
-     * Waits for records, a second at most.
+     * Returns the next records, waiting at most one second for them.
      *
-     * @return those that there are, in their order, some thousands at most; empty if there are none
+     * @return the available records in order, at most a few thousand; empty if there are none
      */
     List<SourceRecord> poll() throws Exception;
 
     /**
-     * The records of the last poll are in their topics, as durable as these ask, together with
-     * their positions: the other system may forget them. After a crash this may not be told of
-     * records that {@link #start} finds committed.
+     * Called when the records of the last poll and their positions have been committed and are as
+     * durable as their topics require. The external system may now discard them. After a crash,
+     * this call may be missing for records that {@link #start} reports as committed.
      */
     default void committed(List<SourceRecord> records) throws Exception {}
 
     /**
-     * The same, for a task that wants to know where they are. The broker calls this one.
+     * Called like {@link #committed(List)}, for a task that needs the partitions and offsets of its
+     * records. The broker calls this overload, which by default delegates to the other.
      *
-     * @param places gives one for each record, null for one that was passed over; valid during the
-     *     call
+     * @param places supplies one element per record, which is null if the record was skipped. Valid
+     *     only during this call
      */
     default void committed(List<SourceRecord> records, Supplier<List<@Nullable Place>> places)
             throws Exception {
@@ -52,36 +55,37 @@ public interface SourceTask extends AutoCloseable {
     }
 
     /**
-     * Asked after each {@link #poll}: records that the task itself has passed over since, as {@code
-     * errors.tolerance} allows. The broker counts them and keeps their dead letters before it
-     * commits anything of that poll.
+     * Returns the records that the task itself has skipped since the previous call, as {@code
+     * errors.tolerance} allows. Called after each {@link #poll}. The broker counts these records
+     * and stores their dead letters before it commits anything from that poll.
      */
     default List<Skipped> skipped() {
         return List.of();
     }
 
     /**
-     * Asked after a {@link #poll} that brought nothing: positions that have moved all the same, to
-     * be committed without records. The other system may forget what a source never goes on from.
+     * Returns the positions that have advanced without producing records, so that the broker
+     * commits them. Called after a {@link #poll} that returned no records. This keeps the committed
+     * position of an idle source from becoming so old that the external system has discarded it.
      */
     default List<SourcePosition> positions() throws Exception {
         return List.of();
     }
 
-    /** Disconnects; may be followed by {@link #start}. */
+    /** Disconnects from the external system. {@link #start} may be called again afterwards. */
     void stop();
 
     @Override
     void close();
 
-    /** Where a record is in its topic. */
+    /** The partition and offset of a record in its topic. */
     record Place(int partition, long offset) {}
 
     /**
-     * A record that a task has passed over.
+     * A record that a task has skipped.
      *
-     * @param record as much as can be told of it
-     * @param inTransform whether a transform failed; otherwise its conversion to bytes did
+     * @param record the record, as far as the task could construct it
+     * @param inTransform true if a transform failed, false if the conversion to bytes failed
      */
     record Skipped(SourceRecord record, boolean inTransform, String why) {}
 }

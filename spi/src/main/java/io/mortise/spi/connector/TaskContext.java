@@ -8,12 +8,15 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
 
-/** What a task is given. Any thread. */
+/**
+ * The configuration and services that the broker provides to a connector task. Methods may be
+ * called from any thread.
+ */
 @ProviderType
 public interface TaskContext {
     PluginContext plugin();
 
-    /** The connector's name, unique in the broker. */
+    /** Returns the connector's name, which is unique within the broker. */
     String connector();
 
     /**
@@ -35,42 +38,49 @@ public interface TaskContext {
     }
 
     /**
-     * What a sink reads now ({@code topics.regex} may match more later), or what a source may write
-     * to, empty for all.
+     * Returns the connector's topics. For a sink, these are the topics that it currently reads, and
+     * {@code topics.regex} may match more later. For a source, these are the topics that it may
+     * write to, and an empty list allows all topics.
      */
     List<String> topics();
 
     /**
-     * Whether the broker's transforms change the records. Then {@link SinkRecord#origin} may be any
-     * name, not only one of {@link #topics}.
+     * Returns true if the broker applies transforms to the records. In that case, {@link
+     * SinkRecord#origin} may be any name, not only one of the {@link #topics}.
      */
     default boolean transformed() {
         return false;
     }
 
-    /** Checked, with defaults filled in and references to secrets resolved. */
+    /**
+     * Returns the validated settings, with defaults filled in and references to secrets resolved.
+     */
     Settings settings();
 
-    /** Of this task, from 0. */
+    /** Returns the index of this task, starting at 0. */
     int index();
 
-    /** How many tasks the connector has. */
+    /** Returns the number of tasks that the connector has. */
     int count();
 
     /**
-     * Greater than that of every earlier task of the connector: where the other system keeps it,
-     * what an earlier one still writes can be refused.
+     * Returns an epoch that is higher than that of every earlier task of the connector. A task can
+     * store it in the external system to fence writes from earlier tasks.
      */
     long epoch();
 
     /**
-     * Entries that outlive the task, in an internal topic of the connector's that is deleted with
-     * it. Blocks when it is opened first.
+     * Opens a journal, whose entries outlive the task. Journals are stored in an internal topic
+     * that is deleted with the connector. The first call blocks while that topic is opened.
      *
-     * @param name of [a-z0-9-], one of several
+     * @param name distinguishes the connector's journals; consists of characters from {@code
+     *     [a-z0-9-]}
      */
     Journal journal(String name);
 
-    /** Has all tasks of the connector end and new ones begin: their work is divided otherwise. */
+    /**
+     * Asks the broker to stop all tasks of the connector and start new ones, so that the work can
+     * be divided differently.
+     */
     void divideAnew();
 }

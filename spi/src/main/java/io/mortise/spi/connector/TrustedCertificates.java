@@ -55,7 +55,10 @@ public final class TrustedCertificates {
         }
     }
 
-    /** Returns a context with the {@link #trustManagers}. The caller must verify host names. */
+    /**
+     * Returns a TLS context that uses the {@link #trustManagers}. The caller must verify host
+     * names.
+     */
     public static SSLContext context(Settings settings) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -81,7 +84,7 @@ public final class TrustedCertificates {
                 store.setCertificateEntry("authority-" + store.size(), each);
             }
             if (store.size() == 0) {
-                throw new GeneralSecurityException("it has none");
+                throw new GeneralSecurityException("no certificate was found");
             }
             var factory =
                     TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

@@ -24,8 +24,8 @@ public enum UnsupportedHeaders {
     }
 
     /**
-     * Handles an unsupported header. Those that the broker adds to dead letters may always be
-     * dropped.
+     * Handles an unsupported header, and returns normally if the header is to be dropped. The
+     * headers that the broker adds to dead letters may always be dropped.
      *
      * @param problem completes the sentence "its header NAME ..."
      * @throws IllegalArgumentException with the reason, if the record must be rejected
@@ -33,7 +33,7 @@ public enum UnsupportedHeaders {
     public void handle(String name, String problem) {
         if (this == REJECT && !name.startsWith("__connect.errors.")) {
             throw new IllegalArgumentException(
-                    "its header '%s' %s; %s=drop leaves it out"
+                    "its header '%s' %s; set %s=drop to omit the header"
                             .formatted(name, problem, SETTING.name()));
         }
     }

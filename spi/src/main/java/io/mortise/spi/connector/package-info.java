@@ -1,6 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Connectors: other systems to topics and back. Records are decoded; no Netty here. */
+/**
+ * Connectors, which transfer records between topics and external systems. Records are passed in
+ * decoded form, so this package does not depend on Netty.
+ */
 @NullMarked
 @Version("0.2.3")
 @Export

@@ -10,37 +10,42 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What clients defined in a plugin's own words (the exchanges and bindings of AMQP, say), kept in
- * the cluster's metadata: texts under names that mean nothing to the kernel. Every node has them,
- * and they outlive restarts and upgrades of the plugin. For what changes when someone asks for it,
- * not with each message. Any thread.
+ * Stores the objects that clients define through a plugin, such as AMQP's exchanges and bindings,
+ * in the cluster metadata. A definition is a named text, and the kernel interprets neither the name
+ * nor the text. Definitions are available on every node and survive restarts and upgrades of the
+ * plugin.
+ *
+ * <p>Use definitions for state that changes on explicit request, not with each message. Methods may
+ * be called from any thread.
  */
 @ProviderType
 public interface Definitions {
     /**
-     * Sets a definition, or takes it away, if it still is what the caller saw.
+     * Sets or removes a definition if its current text is the expected one (compare-and-set).
      *
-     * @param expected the text now; null: there is none of that name
-     * @param text from now on; null: none
-     * @return completes on the metadata thread once that is committed and every listener here was
-     *     told, with false if it was something else and nothing changed; fails with a {@link
+     * @param expected the expected text, or null if the definition is expected not to exist
+     * @param text the new text, or null to remove the definition
+     * @return a stage that completes on the metadata thread. Its value is true once the change is
+     *     committed and all listeners on this node have been notified, or false if the current text
+     *     differed and nothing was changed. It may fail with a {@link
      *     io.mortise.spi.RefusedException}
      */
     CompletionStage<Boolean> replace(String name, @Nullable String expected, @Nullable String text);
 
     /**
-     * Tells {@code listener} every definition there is, before this returns, then every change in
-     * the order of its commit.
+     * Registers a listener. It receives all existing definitions before this method returns, and
+     * then every change in commit order.
      */
     Registration onChange(Listener listener);
 
-    /** Hears of definitions. */
+    /** A listener for changes of definitions. */
     @FunctionalInterface
     interface Listener {
         /**
-         * Told on the metadata thread, one call at a time; must not block.
+         * Called for a definition that exists or has changed. Calls are made one at a time on the
+         * metadata thread and must not block.
          *
-         * @param text null if there is none of that name any more
+         * @param text the current text, or null if the definition was removed
          */
         void changed(String name, @Nullable String text);
     }

@@ -9,25 +9,30 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.function.DoubleSupplier;
 
 /**
- * Counters and gauges, named {@code mortise_<room>_<thing>_<unit>[_total]} in base units. Label
- * values must be few: never a client or topic name. Everything a plugin registered goes when it
- * stops. Any thread.
+ * Registers a plugin's counters, gauges and timers.
+ *
+ * <p>Metrics are named {@code mortise_<part>_<thing>_<unit>[_total]} and use base units. A label
+ * must have few distinct values, so never use a client or topic name. All metrics of a plugin are
+ * removed when it stops. Methods may be called from any thread.
  */
 @ProviderType
 public interface Metrics {
     /**
-     * A counter; the same name and labels give the same counter. Labels are name, value, name,
-     * value.
+     * Returns the counter with the given name and labels, creating it if necessary.
+     *
+     * @param labels alternating label names and values
      */
     Counter counter(String name, String help, String... labels);
 
-    /** A value that is read when someone looks. */
+    /**
+     * Registers a gauge, whose value is read from the supplier whenever the metrics are collected.
+     */
     Registration gauge(String name, String help, DoubleSupplier value, String... labels);
 
-    /** A distribution of durations. */
+    /** Returns a timer, which records a distribution of durations. */
     Timer timer(String name, String help, String... labels);
 
-    /** Only grows. Any thread; cheap under contention. */
+    /** A value that only increases. It is thread-safe and cheap to update under contention. */
     @ProviderType
     interface Counter {
         void add(long amount);
@@ -35,7 +40,7 @@ public interface Metrics {
         long value();
     }
 
-    /** Durations. Any thread. */
+    /** Records durations. It is thread-safe. */
     @ProviderType
     interface Timer {
         void record(long nanos);

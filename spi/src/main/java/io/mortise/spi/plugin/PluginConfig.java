@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
- * A plugin's settings. The kernel has checked every value against the schema in the descriptor
- * (unknown keys are refused with the nearest match) and filled in defaults, so a key that the
- * schema names with a default is always there.
+ * The settings of a plugin. The kernel has validated every value against the schema in the plugin's
+ * descriptor and filled in the defaults, so a key with a default is always present. The kernel
+ * refuses an unknown key and suggests the nearest match.
  */
 public final class PluginConfig {
     private final Map<String, String> values;
@@ -18,17 +18,21 @@ public final class PluginConfig {
         this.values = Map.copyOf(values);
     }
 
-    /** All settings as text. */
+    /** Returns all settings as strings. */
     public Map<String, String> values() {
         return values;
     }
 
-    /** The value, or null if the schema gives no default and nothing was set. */
+    /** Returns the value of a setting, or null if it is not set and the schema has no default. */
     public @Nullable String optional(String key) {
         return values.get(key);
     }
 
-    /** The value. */
+    /**
+     * Returns the value of a setting.
+     *
+     * @throws IllegalArgumentException if the setting has no value
+     */
     public String text(String key) {
         String value = values.get(key);
         if (value == null) {
@@ -38,12 +42,12 @@ public final class PluginConfig {
         return value;
     }
 
-    /** The value of a setting whose schema type is {@code integer}. */
+    /** Returns the value of a setting whose schema type is {@code integer}. */
     public long integer(String key) {
         return Long.parseLong(text(key));
     }
 
-    /** The value of a setting whose schema type is {@code boolean}. */
+    /** Returns the value of a setting whose schema type is {@code boolean}. */
     public boolean flag(String key) {
         return Boolean.parseBoolean(text(key));
     }

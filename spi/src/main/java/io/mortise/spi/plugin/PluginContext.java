@@ -9,27 +9,30 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.random.RandomGenerator;
 
-/** What every plugin is given. Any thread. */
+/** The services that the kernel provides to every plugin. Methods may be called from any thread. */
 @ProviderType
 public interface PluginContext {
-    /** The id in the plugin's descriptor. */
+    /** Returns the id in the plugin's descriptor. */
     String pluginId();
 
     /**
-     * The plugin's section of mortise.yaml, checked against the descriptor's schema, defaults
-     * filled in.
+     * Returns the plugin's section of mortise.yaml, validated against the descriptor's schema and
+     * with defaults filled in.
      */
     PluginConfig config();
 
     Clock clock();
 
     /**
-     * Tasks run here have the plugin's loader as context loader and are cancelled when the plugin
-     * stops.
+     * Returns the plugin's scheduler. Its tasks run with the plugin's class loader as the context
+     * class loader, and are cancelled when the plugin stops.
      */
     Scheduler scheduler();
 
-    /** Randomness; secure where the broker's is. */
+    /**
+     * Returns a random number generator. It is cryptographically secure if the broker's own
+     * generator is.
+     */
     RandomGenerator random();
 
     Metrics metrics();

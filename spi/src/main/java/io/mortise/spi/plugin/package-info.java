@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** What every plugin is given, whatever its kind. */
+/** The services that the kernel provides to plugins of every kind. */
 @NullMarked
 @Version("1.0.0")
 @Export

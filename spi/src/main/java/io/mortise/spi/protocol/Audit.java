@@ -9,25 +9,29 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** The broker's audit log, for a protocol whose clients administer the broker. Any thread. */
+/**
+ * The broker's audit log, for protocols through which clients administer the broker. Methods may be
+ * called from any thread.
+ */
 @ProviderType
 public interface Audit {
     /**
-     * Records a change that was made, or was not allowed. Does not block.
+     * Records a change that was made or denied. Does not block.
      *
-     * @return completes when it is on the disk, or was logged as an error; never fails. The client
-     *     is answered then, which also bounds what waits
+     * @return a stage that completes when the entry is on disk or has been logged as an error, and
+     *     never fails. Respond to the client only after that, which also limits the number of
+     *     pending entries
      */
     CompletionStage<Void> record(Change change);
 
     /**
-     * What an administrator asked for; without secrets and payloads.
+     * A change that an administrator requested. It must not contain secrets or payloads.
      *
      * @param host the peer's address
-     * @param protocol such as {@code kafka}
-     * @param action as the protocol calls it, such as {@code DeleteTopics}
-     * @param resource what it concerns, such as {@code topic orders}
-     * @param allowed false if the rules refused it, and nothing has changed
+     * @param protocol the protocol name, such as {@code kafka}
+     * @param action the protocol's name for the operation, such as {@code DeleteTopics}
+     * @param resource the affected resource, such as {@code topic orders}
+     * @param allowed false if the access rules denied the request, so that nothing was changed
      */
     record Change(
             Principal principal,

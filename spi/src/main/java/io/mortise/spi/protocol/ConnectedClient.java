@@ -11,32 +11,37 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a handler in the pipeline of a {@link Connection} may also implement, so that the
- * administration can show what its client does, and close it in the protocol's own way. Without
- * one, the client is listed all the same, and closing it closes its socket. Both methods are called
- * on the connection's event loop, only when an operator asks, and must not block.
+ * An optional interface for a handler in the pipeline of a {@link Connection}. It lets the
+ * administration show the client's activity and disconnect the client as the protocol prescribes. A
+ * client without such a handler is still listed, and disconnecting it closes its socket.
+ *
+ * <p>Both methods are called on the connection's event loop, only at an operator's request, and
+ * must not block.
  */
 @ConsumerType
 public interface ConnectedClient {
-    /** What the client does now. */
+    /** Returns the client's current activity. */
     Activity activity();
 
     /**
-     * Ends the connection as if it had broken, and tells the client why if the protocol can.
+     * Closes the connection as if it had failed, and sends the reason to the client if the protocol
+     * allows that.
      *
-     * @param reason for people
+     * @param reason a human-readable reason
      */
     void disconnect(String reason);
 
     /**
-     * What a client does.
+     * A snapshot of a client's activity.
      *
-     * @param subscriptions what it reads, besides the subscriptions of its session
-     * @param inFlight messages that it was sent and has not acknowledged, besides those of its
+     * @param subscriptions the sources that the client reads, excluding the subscriptions of its
      *     session
-     * @param details whatever else the protocol knows, for people, in the order to show it in
-     * @param session client id of the {@link io.mortise.spi.broker.Session} that it holds, whose
-     *     subscriptions, messages in flight and will the broker knows itself; null for none
+     * @param inFlight the number of messages that were sent to the client and are not acknowledged,
+     *     excluding those of its session
+     * @param details further human-readable information from the protocol, in display order
+     * @param session the client id of the connection's {@link io.mortise.spi.broker.Session}, or
+     *     null if it has none. The broker already knows that session's subscriptions, in-flight
+     *     messages and will
      */
     record Activity(
             List<Source> subscriptions,
@@ -50,10 +55,10 @@ public interface ConnectedClient {
     }
 
     /**
-     * Something that a client reads.
+     * A source from which a client reads.
      *
-     * @param name of a filter, queue, topic or group
-     * @param detail how it reads it, for people
+     * @param name the name of a filter, queue, topic or group
+     * @param detail a human-readable description of how the client reads it
      */
     record Source(String name, String detail) {}
 }

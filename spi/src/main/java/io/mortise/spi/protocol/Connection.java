@@ -12,64 +12,74 @@ import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Map;
 
-/** An accepted connection. On its event loop. */
+/** An accepted client connection. Methods must be called on the connection's event loop. */
 @ProviderType
 public interface Connection {
     Channel channel();
 
-    /** The client: the peer of the socket, or whom a trusted proxy named in its PROXY header. */
+    /**
+     * Returns the client's address. This is the socket's peer, or the address that a trusted proxy
+     * gave in its PROXY header.
+     */
     InetSocketAddress remote();
 
-    /** The name of the listener that it came by: that of the spec, or one more of that protocol. */
+    /**
+     * Returns the name of the listener that accepted the connection. This is either the name in the
+     * {@link ListenerSpec} or that of an additional listener for the same protocol.
+     */
     String listener();
 
-    /** Whether the bytes came over TLS. */
+    /** Returns true if the connection uses TLS. */
     boolean encrypted();
 
     /**
-     * The certificate by which the client has shown itself over TLS, signed by an authority that
-     * the listener believes; known once its first bytes have come. Null if it showed none.
+     * Returns the certificate that the client presented in the TLS handshake, or null if it
+     * presented none. The certificate is signed by an authority that the listener trusts. It is
+     * available once the client's first bytes have arrived.
      */
     default @Nullable X509Certificate certificate() {
-        return null; // of a connection without TLS
+        return null; // default for a connection without TLS
     }
 
     /**
-     * Says who the client is, for lists of clients; the last call counts.
+     * Sets the identity under which the client appears in client lists. Each call replaces the
+     * previous identity.
      *
-     * @param name as the client calls itself: a client id or a connection's name; may be empty
-     * @param principal null while it is not known
+     * @param name the name that the client gave for itself, such as a client id or a connection
+     *     name; may be empty
+     * @param principal the client's principal, or null if it is not known yet
      */
     default void identified(String name, @Nullable Principal principal) {
-        // of a connection that no list shows
+        // Default for a connection that is not listed.
     }
 
     /**
-     * The first whole frame was good (for a protocol with authentication: the client is known): the
-     * first-frame time-out ends and read buffers may grow.
+     * Reports that the first complete frame was valid or, for a protocol with authentication, that
+     * the client is authenticated. This cancels the first-frame timeout and allows the read buffers
+     * to grow.
      */
     void established();
 
     /**
-     * Gives the client another first-frame time-out. Call it when reading resumes after the plugin
-     * made a client wait in the middle of a frame.
+     * Restarts the first-frame timeout. Call it when reading resumes after the plugin made a client
+     * wait in the middle of a frame.
      */
     default void extendFirstFrameTimeout() {
-        // of a connection without that time-out
+        // Default for a connection without a first-frame timeout.
     }
 
     /**
-     * For a plugin that speaks HTTP: offers the kernel a GET that asks for a WebSocket. If the
-     * listener has MQTT over WebSocket at that path, the kernel removes the plugin's handlers,
-     * answers, and moves the connection to the plugin of MQTT or closes it. Call it when all
-     * earlier requests are answered.
+     * Offers the kernel a GET request for a WebSocket upgrade that an HTTP plugin has received. If
+     * the listener serves MQTT over WebSocket at that path, the kernel removes the plugin's
+     * handlers, sends the response, and either passes the connection to the MQTT plugin or closes
+     * it. Call this only after all earlier requests have been answered.
      *
-     * @param target path and query, as in the request line
-     * @param headers borrowed
-     * @return true: the connection is not the plugin's any more, which must neither use nor close
-     *     it; false: nothing has happened
+     * @param target the path and query, as in the request line
+     * @param headers the request headers, borrowed for the duration of the call
+     * @return true if the kernel took over the connection, which the plugin must then neither use
+     *     nor close; false if the call had no effect
      */
     default boolean upgradeToWebSocket(String target, Iterable<Map.Entry<String, String>> headers) {
-        return false; // of a listener without WebSocket
+        return false; // default for a listener without WebSocket support
     }
 }

@@ -4,14 +4,15 @@ package io.mortise.spi.protocol;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Takes accepted connections. */
+/** Sets up the connections that the kernel accepts for a protocol plugin. */
 @ConsumerType
 @FunctionalInterface
 public interface ConnectionAcceptor {
     /**
-     * Fills the pipeline of an accepted channel, on its event loop (one of the plugin's own group).
-     * The kernel's handlers (TLS, WebSocket, bounds) stand before. Reading begins when this
-     * returns. An exception closes the channel.
+     * Adds the protocol's handlers to the pipeline of an accepted channel. Called on the channel's
+     * event loop, which belongs to the plugin's own event loop group. The kernel's handlers for
+     * TLS, WebSocket and limits come first in the pipeline. Reading starts when this method
+     * returns. If it throws an exception, the channel is closed.
      */
     void accept(Connection connection);
 }

@@ -10,16 +10,18 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@link ConsumerGroups} that the administration may also change. The caller has asked the rules.
- * Any thread; nothing here blocks. Stages complete once the change is durable, or fail with a
- * {@link io.mortise.spi.RefusedException}: {@code IN_USE} while the group has members, {@code
- * UNKNOWN_RESOURCE} if there is none of that name.
+ * Extends {@link ConsumerGroups} so that the administration can also modify groups.
+ *
+ * <p>The caller has already checked the access rules. Methods may be called from any thread and
+ * must not block. Stages complete once the change is durable, or fail with a {@link
+ * io.mortise.spi.RefusedException}: {@code IN_USE} while the group has members, and {@code
+ * UNKNOWN_RESOURCE} if the group does not exist.
  */
 @ConsumerType
 public interface ConsumerGroupChanges extends ConsumerGroups {
-    /** Has a group read on from these positions; its others stay. */
+    /** Sets the positions of a group in the given partitions. Its other positions are unchanged. */
     CompletionStage<Void> moveGroup(TenantId tenant, String name, List<Position> positions);
 
-    /** Deletes a group with its positions. */
+    /** Deletes a group and its positions. */
     CompletionStage<Void> deleteGroup(TenantId tenant, String name);
 }

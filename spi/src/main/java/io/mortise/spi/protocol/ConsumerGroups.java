@@ -11,25 +11,30 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a {@link Protocol} also implements whose clients read in groups that keep positions of their
- * own, so that the administration can show them. Any thread; nothing here blocks.
+ * Implemented by a {@link Protocol} whose clients consume in groups that store their own positions,
+ * so that the administration can show the groups. Methods may be called from any thread and must
+ * not block.
  */
 @ConsumerType
 public interface ConsumerGroups {
-    /** Names of a tenant's groups, in no order; empty while they are being loaded. */
+    /**
+     * Returns the names of a tenant's groups in no particular order. The result is empty while the
+     * groups are being loaded.
+     */
     CompletionStage<Collection<String>> groupNames(TenantId tenant);
 
     /**
-     * The group of that name as it is now; fails with a {@link io.mortise.spi.RefusedException}.
+     * Returns the current state of a group. The stage fails with a {@link
+     * io.mortise.spi.RefusedException} if the group cannot be described.
      */
     CompletionStage<Group> group(TenantId tenant, String name);
 
     /**
-     * A group.
+     * A snapshot of a consumer group.
      *
-     * @param state as the protocol calls it
-     * @param members clients in it
-     * @param positions where it reads on
+     * @param state the protocol's name for the group's state
+     * @param members the clients in the group
+     * @param positions the positions at which the group resumes reading
      */
     record Group(String name, String state, List<Member> members, List<Position> positions) {
         public Group {
@@ -41,16 +46,17 @@ public interface ConsumerGroups {
     /**
      * A client in a group.
      *
-     * @param name as the client calls itself
-     * @param address of the client
-     * @param assignments the partitions that it reads; empty if the broker does not know them
+     * @param name the name that the client gave for itself
+     * @param address the client's address
+     * @param assignments the partitions that the client reads; empty if the broker does not know
+     *     them
      */
     record Member(String name, String address, List<Assignment> assignments) {
         public Member {
             assignments = List.copyOf(assignments);
         }
 
-        /** A member whose assignments are unknown. */
+        /** Creates a member whose assignments are unknown. */
         public Member(String name, String address) {
             this(name, address, List.of());
         }
@@ -60,15 +66,15 @@ public interface ConsumerGroups {
     record Assignment(String topic, int partition) {}
 
     /**
-     * Where a group reads on in a partition.
+     * The position at which a group resumes reading a partition.
      *
-     * @param topic name of the topic
-     * @param offset the first that it has not confirmed
-     * @param confirmedBeyond the number of later records that it has confirmed one by one; they are
-     *     not part of its lag
+     * @param topic the name of the topic
+     * @param offset the first offset that the group has not acknowledged
+     * @param confirmedBeyond the number of later records that the group has acknowledged
+     *     individually. They do not count towards its lag
      */
     record Position(String topic, int partition, long offset, long confirmedBeyond) {
-        /** The position of a group that confirms records in order. */
+        /** Creates the position of a group that acknowledges records in order. */
         public Position(String topic, int partition, long offset) {
             this(topic, partition, offset, 0);
         }

@@ -7,20 +7,23 @@ import io.netty.buffer.ByteBuf;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Recognises a protocol by its first bytes. Called on the event loop; must not move the indices.
+ * Recognises a protocol by the first bytes of a connection. It is called on the event loop and must
+ * not change the buffer's indices.
  */
 @ConsumerType
 @FunctionalInterface
 public interface Detector {
-    /** Takes every connection. */
+    /** A detector that matches every connection. */
     Detector ANY = bytes -> Detection.MATCH;
 
     /**
-     * @param bytes borrowed; what has arrived so far, at most 64 bytes
+     * Determines whether the bytes belong to this protocol.
+     *
+     * @param bytes borrowed: the bytes received so far, at most 64
      */
     Detection detect(ByteBuf bytes);
 
-    /** What a detector says. */
+    /** The result of a detection. */
     enum Detection {
         MATCH,
         NO_MATCH,

@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Implemented by a {@link Protocol} that stops its publishers before a disk is full, so that the
- * broker can raise the alarm {@code disk-full} meanwhile.
+ * Implemented by a {@link Protocol} that blocks its publishers before a disk is full, so that the
+ * broker can raise the alarm {@code disk-full} while they are blocked.
  */
 @ConsumerType
 public interface DiskLimit {
     /**
-     * Returns why publishers wait and what the operator can do, or null if they do not wait. May be
-     * called on any thread, and must not block.
+     * Returns a message that says why publishers are blocked and what the operator can do, or null
+     * if they are not blocked. May be called from any thread, and must not block.
      */
     @Nullable String diskShortage();
 }

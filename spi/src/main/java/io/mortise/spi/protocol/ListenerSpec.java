@@ -3,15 +3,15 @@
 package io.mortise.spi.protocol;
 
 /**
- * A stream listener that a plugin asks for.
+ * The specification of a stream listener that a plugin requests.
  *
- * @param name the key below {@code listeners:} in mortise.yaml, and what clients' endpoints are
- *     advertised under
+ * @param name the key below {@code listeners:} in mortise.yaml, and the name under which the
+ *     endpoint is advertised to clients
  * @param defaultPort the port that the protocol's clients expect
- * @param detector says whether first bytes are this protocol's, so that several plugins may share a
- *     port
- * @param firstFrameTimeoutSeconds a connection that has not called {@link Connection#established}
- *     by then is closed
+ * @param detector recognises the protocol by a connection's first bytes, so that several plugins
+ *     can share a port
+ * @param firstFrameTimeoutSeconds the time after which a connection is closed unless the plugin has
+ *     called {@link Connection#established}
  * @param secondPortOffset if not 0, the listener also accepts connections on its port plus this
  *     number, unless another listener or process uses that port
  */
@@ -21,7 +21,7 @@ public record ListenerSpec(
         Detector detector,
         int firstFrameTimeoutSeconds,
         int secondPortOffset) {
-    /** With one port. */
+    /** Creates the specification of a listener with a single port. */
     public ListenerSpec(
             String name, int defaultPort, Detector detector, int firstFrameTimeoutSeconds) {
         this(name, defaultPort, detector, firstFrameTimeoutSeconds, 0);

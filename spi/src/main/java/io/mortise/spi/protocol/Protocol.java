@@ -4,22 +4,25 @@ package io.mortise.spi.protocol;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** A started protocol. */
+/** A running protocol plugin. */
 @ConsumerType
 public interface Protocol extends AutoCloseable {
-    /** Whether it serves yet; the kernel's readiness waits for it. Any thread. */
+    /**
+     * Returns true if the protocol is ready to serve clients. The broker is not ready until this
+     * returns true. May be called from any thread.
+     */
     boolean ready();
 
     /**
-     * Says goodbye to every connection in the protocol's own way and lets work under way end. Its
-     * listeners are closed already. May block up to {@code timeoutNanos}; what is open afterwards
-     * the kernel closes.
+     * Closes all connections gracefully, as the protocol prescribes, and lets work in progress
+     * finish. The protocol's listeners are already closed. This method may block for up to {@code
+     * timeoutNanos}. The kernel closes any connections that are still open afterwards.
      */
     void drain(long timeoutNanos);
 
     /**
-     * Ends threads and gives back what it holds. Called once, after {@link #drain}, also after a
-     * failed one.
+     * Stops the protocol's threads and releases its resources. Called once after {@link #drain},
+     * even if that failed.
      */
     @Override
     void close() throws Exception;

@@ -16,45 +16,48 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.concurrent.CompletableFuture;
 
-/** What a protocol plugin is given. */
+/** The services that the kernel provides to a protocol plugin. */
 @ProviderType
 public interface ProtocolContext extends PluginContext {
     Broker broker();
 
-    /** The queues of this node. */
+    /** Returns the queues of this node. */
     Queues queues();
 
     /**
-     * Begins a transaction over topics and queues.
+     * Begins a transaction that can span topics and queues.
      *
-     * @throws io.mortise.spi.RefusedException UNSUPPORTED: this broker has none
+     * @throws io.mortise.spi.RefusedException with {@code UNSUPPORTED} if this broker does not
+     *     support transactions
      */
     default Transaction beginTransaction() {
-        throw new RefusedException(Reason.UNSUPPORTED, "this broker has no transactions");
+        throw new RefusedException(Reason.UNSUPPORTED, "this broker does not support transactions");
     }
 
-    /** What the plugin keeps of its clients' definitions. */
+    /** Returns the store for the objects that clients define through this plugin. */
     Definitions definitions();
 
     /**
-     * The broker's users and rules, for a protocol whose clients administer them.
+     * Returns the broker's users and access rules, for a protocol through which clients administer
+     * them.
      *
-     * @throws io.mortise.spi.RefusedException the plugin's descriptor does not have {@code
+     * @throws io.mortise.spi.RefusedException if the plugin's descriptor does not declare {@code
      *     "capabilities": ["access-control"]}
      */
     AccessControl accessControl();
 
-    /** Where changes by administrators are recorded. */
+    /** Returns the audit log, in which administrative changes are recorded. */
     default Audit audit() {
-        return _ -> CompletableFuture.completedFuture(null); // of a broker that keeps no record
+        return _ -> CompletableFuture.completedFuture(null); // default without an audit log
     }
 
     /**
-     * Opens the listener of that name on the addresses that mortise.yaml gives it, and every
-     * listener there that names it as its {@code protocol}. Returns when they accept connections.
+     * Opens the listener that the specification names, on the addresses configured for it in
+     * mortise.yaml. Also opens every listener in that file that has this name as its {@code
+     * protocol}. Returns when the listeners accept connections.
      *
-     * @throws io.mortise.spi.RefusedException address in use or refused by the security rules; the
-     *     message says which line to change
+     * @throws io.mortise.spi.RefusedException if an address is in use or the security rules forbid
+     *     it. The message says which line of the configuration to change
      */
     Registration listen(ListenerSpec spec, ConnectionAcceptor acceptor);
 }

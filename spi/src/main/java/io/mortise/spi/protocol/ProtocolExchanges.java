@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Implemented by a {@link Protocol} that routes messages through exchanges, so that the
- * administration can list them. The caller checks the access rules. Any thread; nothing here
- * blocks. The streams have no defined order.
+ * administration can list them. The caller checks the access rules. Methods may be called from any
+ * thread and must not block. The streams have no defined order.
  */
 @ConsumerType
 public interface ProtocolExchanges {
@@ -37,15 +37,15 @@ public interface ProtocolExchanges {
     Stream<PolicyInfo> policies(TenantId tenant);
 
     /**
-     * Returns how to create a missing topic that stores the messages of an exchange, or null for
-     * any other topic. The kernel asks before it creates a topic automatically.
+     * Returns the specification of a missing topic if it stores the messages of an exchange, or
+     * null for any other topic. The kernel calls this before it creates a topic automatically.
      */
     @Nullable TopicSpec exchangeTopic(TenantId tenant, String topic);
 
     /**
      * An exchange.
      *
-     * @param name as the access rules call it; never empty
+     * @param name the name that the access rules use; never empty
      * @param policy the name of the policy that applies, or null
      */
     record ExchangeInfo(

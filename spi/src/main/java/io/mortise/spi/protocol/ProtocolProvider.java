@@ -4,13 +4,15 @@ package io.mortise.spi.protocol;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** What a protocol plugin offers; found by {@link java.util.ServiceLoader}. */
+/** The entry point of a protocol plugin, discovered through {@link java.util.ServiceLoader}. */
 @ConsumerType
 public interface ProtocolProvider {
     /**
-     * Starts the protocol: registers its listeners with {@link ProtocolContext#listen}. Runs on a
-     * thread of its own that dies afterwards, with the plugin's loader as context loader; may
-     * block. An exception fails the plugin and takes back what it had registered.
+     * Starts the protocol, which registers its listeners with {@link ProtocolContext#listen}.
+     *
+     * <p>This method may block. It runs on a dedicated thread that ends afterwards, with the
+     * plugin's class loader as the context class loader. If it throws an exception, the plugin
+     * fails and the kernel removes everything that it had registered.
      */
     Protocol start(ProtocolContext context) throws Exception;
 }

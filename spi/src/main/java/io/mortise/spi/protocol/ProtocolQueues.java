@@ -14,52 +14,56 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a {@link Protocol} may also implement whose clients declare queues, so that the
- * administration can show what only the protocol knows of them, and replay their dead letters. The
- * caller has asked the rules. Any thread; nothing here blocks.
+ * Optionally implemented by a {@link Protocol} whose clients declare queues, so that the
+ * administration can show protocol-specific details of the queues and replay their dead letters.
+ * The caller has already checked the access rules. Methods may be called from any thread and must
+ * not block.
  */
 @ConsumerType
 public interface ProtocolQueues {
     /**
-     * What the protocol knows of a queue; null if it is none of its own.
+     * Returns the protocol's description of a queue, or null if the queue does not belong to this
+     * protocol.
      *
-     * @param queue as in {@link io.mortise.spi.queue.QueueSpec#name}
+     * @param queue the name, as in {@link io.mortise.spi.queue.QueueSpec#name}
      */
     @Nullable Description describeQueue(TenantId tenant, String queue);
 
     /**
-     * Returns the name of the topic that a queue consists of, such as the log of an AMQP stream;
-     * null for an ordinary queue.
+     * Returns the name of the topic that backs a queue, such as the log of an AMQP stream, or null
+     * for an ordinary queue.
      *
-     * @param queue as in {@link io.mortise.spi.queue.QueueSpec#name}
+     * @param queue the name, as in {@link io.mortise.spi.queue.QueueSpec#name}
      */
     default @Nullable String topicOfQueue(TenantId tenant, String queue) {
         return null;
     }
 
     /**
-     * The last death of a dead letter that this protocol published; null for any other message,
-     * whatever its publisher claims.
+     * Returns the most recent dead-lettering of a message that this protocol published as a dead
+     * letter. Returns null for any other message, even if its publisher supplied dead-letter
+     * headers.
      *
-     * @param message borrowed
+     * @param message borrowed: valid only during this call
      */
     @Nullable Death deathOf(StoredMessage message);
 
     /**
-     * Publishes a dead letter again, to the queue of its {@linkplain #deathOf last death} and no
-     * other.
+     * Publishes a dead letter again, only to the queue from which it was {@linkplain #deathOf last
+     * dead-lettered}. Messages replayed by one thread keep the order of the calls.
      *
-     * @param message borrowed; messages of one thread keep the order of these calls
-     * @return completes once it is as durable as any message of that queue; fails with a {@link
-     *     io.mortise.spi.RefusedException} if the queue is gone or full, or the message was refused
+     * @param message borrowed: valid only during this call
+     * @return a stage that completes once the message is as durable as any other message of that
+     *     queue. It fails with a {@link io.mortise.spi.RefusedException} if the queue no longer
+     *     exists, the queue is full, or the message was refused
      */
     CompletionStage<Void> replay(TenantId tenant, StoredMessage message);
 
     /**
-     * A queue as its protocol knows it.
+     * A protocol's description of a queue.
      *
-     * @param name as its clients and the rules call it
-     * @param details for people, in the order to show them in
+     * @param name the name that the protocol's clients and the access rules use
+     * @param details human-readable information, in display order
      */
     record Description(String name, Map<String, String> details) {
         public Description {
@@ -68,12 +72,14 @@ public interface ProtocolQueues {
     }
 
     /**
-     * How a message died.
+     * Describes why and where a message was dead-lettered.
      *
-     * @param queue as its clients and the rules call it
-     * @param reason in the protocol's words
-     * @param count how often it died there for that reason
-     * @param timeMillis when it first did, in milliseconds since 1970
+     * @param queue the name of the queue that the protocol's clients and the access rules use
+     * @param reason the protocol's name for the reason
+     * @param count the number of times the message was dead-lettered from that queue for that
+     *     reason
+     * @param timeMillis the time of the first of these events, in milliseconds since the Unix
+     *     epoch, or -1 if it is unknown
      */
     record Death(String queue, String reason, long count, long timeMillis) {}
 }

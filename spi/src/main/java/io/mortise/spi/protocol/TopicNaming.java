@@ -9,17 +9,18 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.Map;
 
 /**
- * What a {@link Protocol} may also implement, so that the administration can show what its clients
- * call a topic. Any thread; must not block.
+ * Optionally implemented by a {@link Protocol}, so that the administration can show the names by
+ * which the protocol's clients refer to a topic. It may be called from any thread and must not
+ * block.
  */
 @ConsumerType
 public interface TopicNaming {
     /**
-     * What a client gives to write to the topic and to read all of it, under the protocol's own
-     * words, such as {@code filter} or {@code exchange}.
+     * Returns the names that a client uses to write to the topic and to read all of it. The keys
+     * are the protocol's own terms, such as {@code filter} or {@code exchange}.
      *
-     * @param topic not an internal one
-     * @return empty if its clients cannot name it
+     * @param topic a topic that is not internal
+     * @return the names, or an empty map if the protocol's clients cannot address the topic
      */
     Map<String, String> namesOf(Topic topic);
 }

@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Protocol plugins: wire bytes to messages and back. The kernel owns the sockets and hands over
- * accepted channels.
+ * Protocol plugins, which convert between a wire protocol and messages. The kernel owns the sockets
+ * and passes accepted channels to the plugins.
  */
 @NullMarked
 @Version("0.1.5")

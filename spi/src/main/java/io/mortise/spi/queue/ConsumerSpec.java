@@ -5,22 +5,25 @@ package io.mortise.spi.queue;
 import java.util.concurrent.Executor;
 
 /**
- * What a consumer asks for.
+ * The options of a queue consumer.
  *
- * @param loop the connection's event loop, single-threaded: every method of the consumer is called
- *     there, and every one of its listener
- * @param prefetch how many messages it may have unsettled; 0: it gets only what it {@linkplain
- *     QueueConsumer#take takes}, and is not counted among the consumers
- * @param priority messages go to the highest first that has room, in turn among equals
- * @param settles false: a message is acknowledged as soon as the listener has taken it
+ * @param loop the connection's single-threaded event loop. All methods of the consumer and of its
+ *     listener are called on it
+ * @param prefetch the maximum number of unsettled messages. With 0, the consumer receives only the
+ *     messages that it {@linkplain QueueConsumer#take requests}, and is not included in the queue's
+ *     consumer count
+ * @param priority the consumer's priority. A message goes to the consumer with the highest priority
+ *     that has capacity, round-robin among equal priorities
+ * @param settles true if the consumer settles its messages; false to acknowledge each message
+ *     automatically as soon as the listener has accepted it
  */
 public record ConsumerSpec(Executor loop, int prefetch, int priority, boolean settles) {
-    /** As many as the connection takes. */
+    /** The prefetch of a consumer that receives as many messages as its connection accepts. */
     public static final int UNLIMITED = Integer.MAX_VALUE;
 
     public ConsumerSpec {
         if (prefetch < 0) {
-            throw new IllegalArgumentException("a prefetch is not negative: " + prefetch);
+            throw new IllegalArgumentException("the prefetch must not be negative: " + prefetch);
         }
     }
 }

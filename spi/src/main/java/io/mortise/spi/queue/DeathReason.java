@@ -2,14 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.queue;
 
-/** Why a message left its queue without being acknowledged. */
+/**
+ * The reason why a message became dead, which means that it left its queue without being
+ * acknowledged.
+ */
 public enum DeathReason {
-    /** {@link QueueConsumer#reject}. */
+    /** A consumer called {@link QueueConsumer#reject}. */
     REJECTED,
-    /** It waited for too long. */
+    /** The message expired while it was waiting. */
     EXPIRED,
     /** The queue was full. */
     OVERFLOW,
-    /** It came back too often. */
+    /** The message was returned to the queue more often than the delivery limit allows. */
     DELIVERY_LIMIT
 }

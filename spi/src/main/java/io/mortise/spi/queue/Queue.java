@@ -11,96 +11,102 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * One queue. Its messages are those that were published while one of its filters matched them, each
- * once however many match, in the order of their partitions. Any thread; every call returns at
- * once, and calls of one thread take effect in their order. Stages complete on the executor that
- * was given, or fail there with a {@link io.mortise.spi.RefusedException}: {@code UNKNOWN_RESOURCE}
- * once the queue was deleted.
+ * A queue of the messages that were published while one of its filters matched them. Each message
+ * is in the queue once, even if several filters match, and the messages of a partition keep their
+ * order.
+ *
+ * <p>Methods may be called from any thread and return immediately. Calls from one thread take
+ * effect in order. Stages complete on the given executor, or fail there with a {@link
+ * io.mortise.spi.RefusedException}. After the queue is deleted, they fail with {@code
+ * UNKNOWN_RESOURCE}.
  */
 @ProviderType
 public interface Queue {
-    /** As it was declared, with the options of now. */
+    /** Returns the specification with which the queue was declared, with its current options. */
     QueueSpec spec();
 
-    /** The filters now, in the order in which they were added. */
+    /** Returns the current filters, in the order in which they were added. */
     List<QueueFilter> filters();
 
     /**
-     * What is published from now on and matches belongs to the queue; what was published before
-     * does not. A filter without wildcards is one exact address. Adding one that is there changes
-     * nothing.
+     * Adds a filter, so that the queue receives matching messages that are published from now on.
+     * Earlier messages are not added. A filter without wildcards matches exactly one address.
+     * Adding an existing filter has no effect.
      *
-     * @return completes once it holds: what is published after that belongs to the queue. Of a
-     *     durable queue it outlives kill -9 then. Refused as {@code INVALID_REQUEST}, naming fault
-     *     and place, if its selector cannot be read
+     * @return a stage that completes once the filter applies to all further publishes and, for a
+     *     durable queue, would survive a broker crash. If the selector is invalid, the stage fails
+     *     with {@code INVALID_REQUEST} and a message that gives the problem and its position
      */
     CompletionStage<Void> addFilter(QueueFilter filter, Executor executor);
 
-    /** The same for messages with whatever headers. */
+    /** Adds a filter without a selector. See {@link #addFilter(QueueFilter, Executor)}. */
     default CompletionStage<Void> addFilter(AddressFilter addresses, Executor executor) {
         return addFilter(new QueueFilter(addresses), executor);
     }
 
     /**
-     * What is published from now on belongs to the queue no more because of this filter. Messages
-     * that are in the queue stay. Removing one that is not there changes nothing.
+     * Removes a filter, so that it adds no messages that are published from now on. Messages that
+     * are already in the queue remain. Removing a filter that does not exist has no effect.
      */
     CompletionStage<Void> removeFilter(QueueFilter filter, Executor executor);
 
-    /** The same for one without a selector. */
+    /** Removes a filter without a selector. See {@link #removeFilter(QueueFilter, Executor)}. */
     default CompletionStage<Void> removeFilter(AddressFilter addresses, Executor executor) {
         return removeFilter(new QueueFilter(addresses), executor);
     }
 
     /**
-     * Attaches a consumer, which gets messages as soon as there are any. The queue's end, and a
-     * refusal, are told to {@link QueueListener#closed}.
+     * Attaches a consumer, which receives messages as soon as they are available. {@link
+     * QueueListener#closed} is called if the consumer is refused or the queue becomes unavailable.
      */
     QueueConsumer consume(ConsumerSpec spec, QueueListener listener);
 
     /**
-     * Attaches a consumer to the messages that are dead, of a queue that {@linkplain
-     * QueueOptions#keepsDead keeps} them: whoever acknowledges one has seen to it. Otherwise as
-     * {@link #consume}; these consumers are not counted, and compete among themselves. A message
-     * that is released or rejected here stays dead and is delivered again.
+     * Attaches a consumer to the dead messages of a queue that {@linkplain QueueOptions#keepsDead
+     * keeps} them. Acknowledging a dead message removes it. A message that is released or rejected
+     * stays dead and is delivered again.
+     *
+     * <p>These consumers compete only with each other, and are not included in the queue's consumer
+     * count. In all other respects this behaves like {@link #consume}.
      */
     QueueConsumer consumeDead(ConsumerSpec spec, QueueListener listener);
 
     /**
-     * Whether a publisher may add a message: false while the queue is full and {@linkplain
-     * QueueOptions.Overflow#REFUSE refuses}. An answer of this moment: messages under way may still
-     * take it past its limit.
+     * Returns true if a publisher may add a message, and false while the queue is full and
+     * {@linkplain QueueOptions.Overflow#REFUSE refuses} messages. The result is a snapshot:
+     * publishes in progress may still take the queue over its limit.
      */
     boolean accepts();
 
     /**
-     * Changes how the queue treats its messages and consumers, those that are there among them: a
-     * new time to acknowledge within begins now, and what is dead and kept stays.
+     * Changes the queue's options, for existing messages and consumers as well as new ones. A new
+     * acknowledgement timeout is measured from now. Dead messages that are already kept remain.
      *
-     * @return completes once it holds; of a durable queue it outlives kill -9 then
+     * @return a stage that completes once the options apply and, for a durable queue, would survive
+     *     a broker crash
      */
     CompletionStage<Void> change(QueueOptions options, Executor executor);
 
     /**
-     * Counts. Whatever was acknowledged to its publisher before the call is in, and so is what was
-     * settled before by the same thread.
+     * Returns the queue's statistics. They include every message that was acknowledged to its
+     * publisher before this call, and every earlier settlement by the calling thread.
      */
     CompletionStage<QueueCounts> counts(Executor executor);
 
     /**
-     * Drops what is ready; what is with consumers stays.
+     * Drops all ready messages. Messages that are in flight to consumers remain.
      *
-     * @return how many were dropped
+     * @return a stage with the number of dropped messages
      */
     CompletionStage<Long> purge(Executor executor);
 
     /**
-     * Deletes the queue; its consumers hear {@link QueueListener#closed}. Its messages stay in
-     * their topics.
+     * Deletes the queue and notifies its consumers through {@link QueueListener#closed}. The
+     * messages remain in their topics.
      *
-     * @param ifUnused refuse as {@code IN_USE} while it has consumers
-     * @param ifEmpty refuse as {@code IN_USE} while messages are ready
-     * @return how many were ready
+     * @param ifUnused true to refuse with {@code IN_USE} if the queue has consumers
+     * @param ifEmpty true to refuse with {@code IN_USE} if the queue has ready messages
+     * @return a stage with the number of messages that were ready
      */
     CompletionStage<Long> delete(boolean ifUnused, boolean ifEmpty, Executor executor);
 }

@@ -7,46 +7,53 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One consumer of a queue. Every method is called on its loop and returns at once. Tags are those
- * of {@link QueueDelivery#tag}; one that is unknown or settled already is passed over.
+ * A consumer of a queue. All methods must be called on the consumer's event loop, and return
+ * immediately. Deliveries are identified by their {@link QueueDelivery#tag}. A tag that is unknown
+ * or already settled is ignored.
  */
 @ProviderType
 public interface QueueConsumer {
-    /** The message is done with and never delivered again. */
+    /** Acknowledges a message, so that it is never delivered again. */
     void acknowledge(long tag);
 
-    /** The same for every message up to {@code tag} that this consumer has not settled. */
+    /** Acknowledges all unsettled messages of this consumer up to and including {@code tag}. */
     void acknowledgeUpTo(long tag);
 
     /**
-     * Puts the message back to where it was in the queue, to be delivered again, to whichever
-     * consumer. Past the queue's delivery limit it is dead instead.
+     * Returns a message to its original position in the queue, to be delivered again to any
+     * consumer. If that exceeds the queue's delivery limit, the message becomes dead instead.
      */
     void release(long tag);
 
     /**
-     * The same, since the consumer failed with it: only {@link QueueOptions#retryDelay} makes a
-     * difference.
+     * Returns a message that the consumer failed to process. This differs from {@link #release}
+     * only in how {@link QueueOptions#retryDelay} applies.
      */
     void fail(long tag);
 
-    /** Nobody is to have the message: it is dead ({@link DeathReason#REJECTED}). */
+    /**
+     * Rejects a message, so that it becomes dead with {@link DeathReason#REJECTED} and is not
+     * delivered to another consumer.
+     */
     void reject(long tag);
 
     /**
-     * The message is to be acknowledged within {@code millis} from now, whatever the queue asks
-     * for; -1: at any time. 0 gives it back at once.
+     * Sets the acknowledgement deadline of a message, overriding the queue's timeout.
+     *
+     * @param millis the time from now until the deadline. With -1 there is no deadline, and with 0
+     *     the message returns to the queue immediately
      */
     void renew(long tag, long millis);
 
     /**
      * Turns a delivery of a {@link TopicQueue} into a lease, which no longer depends on this
      * consumer or counts towards its prefetch. The message stays in flight until {@link
-     * TopicQueue#endLease} is called or the time is up, when it is released. The lease outlives
-     * kill -9 once {@link #settled} completes. For other queues and for dead messages, this is the
-     * same as {@link #renew}.
+     * TopicQueue#endLease} is called, or until the lease expires and the message is released. The
+     * lease survives a broker crash once {@link #settled} completes.
      *
-     * @param token not negative; see {@link QueueLease#token}
+     * <p>For other queues and for dead messages, this is the same as {@link #renew}.
+     *
+     * @param token a non-negative token; see {@link QueueLease#token}
      * @param millis the duration, at least 1
      */
     default void lease(long tag, long token, long millis) {
@@ -54,40 +61,42 @@ public interface QueueConsumer {
     }
 
     /**
-     * Completes on the loop once all that was settled before this call outlives kill -9; of an
-     * ephemeral queue, once it has taken effect.
+     * Returns a stage that completes on the consumer's event loop once all settlements made before
+     * this call would survive a broker crash. For a queue that is not durable, it completes once
+     * they have taken effect.
      */
     CompletionStage<Void> settled();
 
-    /** Changes how many messages it may have unsettled. */
+    /** Changes the maximum number of unsettled messages for this consumer. */
     void prefetch(int messages);
 
     /**
-     * Asks for the next message whatever the prefetch says: it is delivered, or the listener hears
-     * {@link QueueListener#empty}.
+     * Requests the next message, regardless of the prefetch. Either a message is delivered or
+     * {@link QueueListener#empty} is called.
      */
     void take();
 
-    /** The listener, which had answered false, can take again. */
+    /** Resumes delivery after {@link QueueListener#deliver} returned false. */
     void resume();
 
     /**
-     * Whether it gets messages: false while another is the queue's {@linkplain
-     * QueueOptions#singleActiveConsumer single active consumer}. An answer of this moment.
+     * Returns true if this consumer receives messages, and false while another consumer is the
+     * queue's {@linkplain QueueOptions#singleActiveConsumer single active consumer}. The result may
+     * change at any time.
      */
     default boolean active() {
         return true;
     }
 
     /**
-     * Nothing more is delivered. What it has not settled stays with it, to be settled or closed;
-     * what is on its way to the listener goes back.
+     * Stops delivery to this consumer. It keeps its unsettled messages until it settles them or is
+     * closed. Messages that have not yet reached the listener return to the queue.
      */
     void cancel();
 
     /**
-     * Ends it: what it has not settled is released, in one go and at its old places. Does nothing
-     * after {@link QueueListener#closed}.
+     * Closes the consumer and returns all its unsettled messages to their original positions in one
+     * step. Has no effect after {@link QueueListener#closed} was called.
      */
     void close();
 }

@@ -3,22 +3,24 @@
 package io.mortise.spi.queue;
 
 /**
- * How a queue stands.
+ * A snapshot of a queue's statistics. Times are in milliseconds since the Unix epoch.
  *
- * @param ready messages that wait for a consumer
- * @param readyBytes their payloads' size if the queue has a limit for it, else -1
- * @param oldestMillis when the first of them was published, in milliseconds since 1970; -1 if none
- *     is ready
- * @param delayed messages that are not due yet
- * @param inFlight messages that consumers have and did not settle
- * @param dead messages that are dead and kept, those that {@link Queue#consumeDead} has delivered
- *     and nobody has acknowledged among them
- * @param consumers attached and not cancelled, those that only take among them not
- * @param arrived messages that came to the queue since this node started, whoever published them;
- *     after a crash the last ones from before count again
- * @param meanBytes what the payload of a message has on average, of those that came since then, or
- *     of one from before; -1 if none was seen
- * @param newestMillis when the last of those that came was published; -1 if none did
+ * @param ready the number of messages that are waiting for a consumer
+ * @param readyBytes the total payload size of the ready messages, or -1 if the queue has no size
+ *     limit
+ * @param oldestMillis the publish time of the first ready message, or -1 if no message is ready
+ * @param delayed the number of messages that are not yet due
+ * @param inFlight the number of messages that are delivered but not settled
+ * @param dead the number of dead messages that are kept, including those that were delivered
+ *     through {@link Queue#consumeDead} and are not yet acknowledged
+ * @param consumers the number of attached consumers that are not cancelled, excluding those with a
+ *     prefetch of 0
+ * @param arrived the number of messages from all publishers that entered the queue since this node
+ *     started. After a crash, the last messages from before the crash are counted again
+ * @param meanBytes the mean payload size of the messages counted in {@code arrived}. If there are
+ *     none, this is the size of one earlier message, or -1 if none has been read
+ * @param newestMillis the publish time of the last message counted in {@code arrived}, or -1 if
+ *     there is none
  */
 public record QueueCounts(
         long ready,
@@ -32,7 +34,7 @@ public record QueueCounts(
         long meanBytes,
         long newestMillis) {
 
-    /** Counts of a queue to which nothing came. */
+    /** Creates the statistics of a queue that has received no messages since this node started. */
     public QueueCounts(
             long ready,
             long readyBytes,

@@ -10,46 +10,55 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A message on its way to one consumer; a view that is valid only during {@link
- * QueueListener#deliver}.
+ * A message that is being delivered to one queue consumer. This is a view that is valid only during
+ * {@link QueueListener#deliver}.
  */
 @ProviderType
 public interface QueueDelivery {
-    /** Names it to {@link QueueConsumer}: rises from one delivery of a consumer to the next. */
+    /**
+     * Returns the tag that identifies this delivery in calls to {@link QueueConsumer}. Tags
+     * increase with each delivery to a consumer.
+     */
     long tag();
 
-    /** Whether a consumer may have had it before. */
+    /** Returns true if the message may have been delivered before. */
     boolean redelivered();
 
-    /** How often it was delivered and came back, as far as is known. */
+    /**
+     * Returns how many times the message is known to have been delivered and returned to the queue.
+     */
     int returns();
 
-    /** Why it is dead; null to a consumer of {@link Queue#consume}. */
+    /**
+     * Returns the reason why the message is dead, or null for a consumer that was attached with
+     * {@link Queue#consume}.
+     */
     @Nullable DeathReason death();
 
-    /** The message. */
+    /** Returns the message. */
     StoredMessage stored();
 
     /**
-     * From a {@link TopicQueue}: the index of the partition in which the message has its {@link
-     * StoredMessage#offset}.
+     * Returns the index of the partition to which {@link StoredMessage#offset} refers. This is
+     * meaningful for deliveries from a {@link TopicQueue}.
      */
     default int partition() {
-        return -1; // of a message that is shown without its log
+        return -1; // default for a message without a log
     }
 
     /**
-     * Key, value and headers as they lie in the record, the reserved headers among them: a record
-     * of Kafka's format v2 from the key's length on. Borrowed; null for a message that is shown
-     * without its log.
+     * Returns the encoded key, value and headers, including the reserved headers. The bytes are
+     * those of a record in Kafka's format v2, starting at the key length. The buffer is borrowed.
+     * Returns null if the message is presented without its log.
      */
     default @Nullable ByteBuf recordFields() {
         return null;
     }
 
     /**
-     * The same as sessions get messages: its {@link Delivery#deliveryId} is 0, its {@link
-     * Delivery#qos} as published, its {@link Delivery#subscriptionIdentifiers} are empty.
+     * Returns the message in the form in which sessions receive it. Its {@link Delivery#deliveryId}
+     * is 0, its {@link Delivery#qos} is the published QoS, and its {@link
+     * Delivery#subscriptionIdentifiers} are empty.
      */
     Delivery message();
 }

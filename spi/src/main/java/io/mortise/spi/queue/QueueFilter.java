@@ -7,11 +7,11 @@ import io.mortise.spi.broker.AddressFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What belongs to a queue: messages whose address matches, and whose headers a selector selects if
- * there is one.
+ * Selects the messages that a queue receives. A message must match the address filter and, if there
+ * is a selector, its headers must satisfy the selector.
  */
 public record QueueFilter(AddressFilter addresses, @Nullable Selector selector) {
-    /** Whatever headers they have. */
+    /** Creates a filter without a selector. */
     public QueueFilter(AddressFilter addresses) {
         this(addresses, null);
     }

@@ -9,13 +9,16 @@ package io.mortise.spi.queue;
  *     each delivery of a message, so that the holder of an earlier lease cannot change a later one
  */
 public record QueueLease(int partition, long offset, long token) {
-    /** Why a lease is ended. */
+    /** The outcome with which a lease is ended. */
     public enum Outcome {
-        /** The message is never delivered again. */
+        /** The message is acknowledged and never delivered again. */
         ACKNOWLEDGED,
-        /** The message is dead ({@link DeathReason#REJECTED}). */
+        /** The message becomes dead with {@link DeathReason#REJECTED}. */
         REJECTED,
-        /** The client did not get the message. It is delivered again, and no return is counted. */
+        /**
+         * The client did not receive the message. It is delivered again, and this attempt does not
+         * count as a return.
+         */
         UNDELIVERED
     }
 
@@ -23,9 +26,11 @@ public record QueueLease(int partition, long offset, long token) {
     public enum Result {
         /** The lease was renewed or ended. */
         APPLIED,
-        /** The message was acknowledged or rejected before. */
+        /** The message had already been acknowledged or rejected. */
         ALREADY_SETTLED,
-        /** There is no such lease: the message waits, or was delivered again. */
+        /**
+         * The lease does not exist: the message is waiting in the queue, or was delivered again.
+         */
         EXPIRED
     }
 }

@@ -7,42 +7,44 @@ import io.mortise.spi.Refusal;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * The connection's end of a {@link QueueConsumer}. Every call is made on the consumer's loop, never
- * before {@link Queue#consume} returns, and must not block.
+ * The connection's side of a {@link QueueConsumer}. All methods are called on the consumer's event
+ * loop, never before {@link Queue#consume} returns, and must not block.
  */
 @ConsumerType
 public interface QueueListener {
     /**
-     * Offers a message.
+     * Offers a message to the consumer.
      *
-     * @param delivery borrowed: valid during this call
-     * @return false if it cannot be taken now (the connection is not writable, a window that it
-     *     shares is full): it goes back as if it had not been offered, and nothing more is offered
-     *     until {@link QueueConsumer#resume}
+     * @param delivery borrowed: valid only during this call
+     * @return false if the message cannot be accepted now, for example because the connection is
+     *     not writable or a shared window is full. The message then returns to the queue as if it
+     *     had not been offered, and no further messages are offered until {@link
+     *     QueueConsumer#resume} is called
      */
     boolean deliver(QueueDelivery delivery);
 
-    /** Ends a run of deliveries: time to write them out. */
+    /** Called after a series of deliveries, so that the listener can flush them. */
     default void flush() {
-        // each was dealt with by itself
+        // By default, deliveries are not buffered.
     }
 
-    /** Answers {@link QueueConsumer#take}: nothing is ready. */
+    /** Called in response to {@link QueueConsumer#take} if no message is ready. */
     default void empty() {
-        // nobody asked
+        // Only listeners whose consumers call take() need this.
     }
 
     /**
-     * A message was not acknowledged in time ({@link QueueOptions#acknowledgeWithinMillis}) and
-     * went back: settling it does nothing any more.
+     * Called when a message was not acknowledged within {@link
+     * QueueOptions#acknowledgeWithinMillis} and has returned to the queue. Settling its tag no
+     * longer has any effect.
      */
     default void overdue(long tag) {
-        // who waits for it learns nothing new
+        // Ignored by default: the message is delivered again anyway.
     }
 
     /**
-     * The queue is gone (deleted, the broker stops), or refused the consumer. Nothing more comes,
-     * and nothing can be settled.
+     * Called when the queue was deleted, the broker is stopping, or the queue refused the consumer.
+     * No further messages are delivered, and no messages can be settled.
      */
     void closed(Refusal reason);
 }

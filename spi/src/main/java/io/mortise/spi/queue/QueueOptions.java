@@ -5,33 +5,36 @@ package io.mortise.spi.queue;
 import java.util.function.Consumer;
 
 /**
- * How a queue treats its messages and consumers. Made from {@link #DEFAULT} by its {@code with}
- * methods: the constructor grows with the options.
+ * The options that control how a queue treats its messages and consumers. Derive them from {@link
+ * #DEFAULT} with the {@code with} methods, because the constructor gains parameters as options are
+ * added.
  *
- * @param deliveryLimit how often a message may come back from a consumer; one that would once more
- *     is dead ({@link DeathReason#DELIVERY_LIMIT}). -1: always
- * @param singleActiveConsumer whether one consumer gets everything until it is gone, then the next
- * @param acknowledgeWithinMillis a message that a consumer has for longer comes back. -1: never
- * @param messageTtlMillis a message that waits for longer, counted from when it was published, is
- *     dead ({@link DeathReason#EXPIRED}), as is one past its own expiry. 0: unless a consumer takes
- *     it at once. -1: never
- * @param maxMessages as many may be ready; beyond, {@code overflow} decides. -1: any number
- * @param maxBytes the same for the bytes of their payloads. -1: any number
- * @param overflow what happens beyond {@code maxMessages} and {@code maxBytes}
- * @param maxPriority messages are delivered by their priority ({@link
- *     io.mortise.spi.record.HeaderNames#PRIORITY}), the highest first; those above this one count
- *     as this one, those without as 0. 0: in the order of publishing. At most 255
- * @param keepsDead whether dead messages are kept for {@link Queue#consumeDead}, else they are
- *     dropped
- * @param orderedByKey whether messages of one record key (most often the address) and partition go
- *     to one consumer at a time, in their order: while it has one that is not settled, later ones
- *     go to it or wait, and others pass them. Those without a key are of one key. A message that
- *     comes back goes before later ones that nobody has; a delayed one takes its place when it is
- *     due. Not with priorities, and changed only for a {@link TopicQueue}. Retention waits for what
- *     such a queue has
- * @param retryDelay how long a message waits that a consumer gave back
- * @param maxInFlight as many messages may be with consumers, all together; the others wait. -1: any
- *     number
+ * @param deliveryLimit the maximum number of times a message may be returned by consumers, or -1
+ *     for no limit. On the next return, it becomes dead with {@link DeathReason#DELIVERY_LIMIT}
+ * @param singleActiveConsumer true to deliver all messages to one consumer until it leaves, and
+ *     then to the next
+ * @param acknowledgeWithinMillis the acknowledgement timeout, after which an unsettled message
+ *     returns to the queue, or -1 for no timeout
+ * @param messageTtlMillis the time after publication at which a waiting message becomes dead with
+ *     {@link DeathReason#EXPIRED}, or -1 for no limit. With 0, a message expires unless a consumer
+ *     accepts it immediately. A message also becomes dead when its own expiry passes
+ * @param maxMessages the maximum number of ready messages, or -1 for no limit
+ * @param maxBytes the maximum total payload size of the ready messages, or -1 for no limit
+ * @param overflow the behaviour when {@code maxMessages} or {@code maxBytes} is exceeded
+ * @param maxPriority the highest message priority, at most 255, or 0 to deliver in publish order.
+ *     Messages are delivered by their {@link io.mortise.spi.record.HeaderNames#PRIORITY}, highest
+ *     first. A priority above the maximum counts as the maximum, and a missing priority as 0
+ * @param keepsDead true to keep dead messages for {@link Queue#consumeDead}, false to drop them
+ * @param orderedByKey true to deliver the messages with the same partition and record key (usually
+ *     the address) in order, to one consumer at a time. While a consumer has an unsettled message
+ *     of a key, later messages of that key go to the same consumer or wait, and messages of other
+ *     keys overtake them. All messages without a key count as one key. A returned message is
+ *     delivered before later messages that are not in flight, and a delayed message takes its
+ *     position when it is due. Retention waits for the messages of such a queue. This option cannot
+ *     be combined with priorities, and can be changed only for a {@link TopicQueue}
+ * @param retryDelay the delay before a returned message is delivered again
+ * @param maxInFlight the maximum number of unsettled messages across all consumers, or -1 for no
+ *     limit. Further messages wait
  * @param orderHeader if not empty, {@code orderedByKey} treats messages without this header as
  *     having no key, so that they keep the order of their partition
  */
@@ -49,33 +52,41 @@ public record QueueOptions(
         RetryDelay retryDelay,
         int maxInFlight,
         String orderHeader) {
-    /** What a full queue does. */
+    /** The behaviour of a full queue. */
     public enum Overflow {
-        /** The oldest message is dead ({@link DeathReason#OVERFLOW}). */
+        /** The oldest message becomes dead with {@link DeathReason#OVERFLOW}. */
         DROP_HEAD,
-        /** Publishers who ask {@link Queue#accepts} are to be refused; others are not held up. */
+        /**
+         * {@link Queue#accepts} returns false, so that protocols which check it refuse their
+         * publishers. Other publishers are not affected.
+         */
         REFUSE
     }
 
     /**
-     * How long a message waits that a consumer gave back: {@code millis} for each time that it came
-     * back, at most {@code mostMillis}. A start of the broker may end it early.
+     * The delay before a returned message is delivered again. The delay is {@code millis}
+     * multiplied by the number of returns, up to {@code mostMillis}. A restart of the broker may
+     * end it early.
      *
-     * @param released whether so behind {@link QueueConsumer#release}, and if it was not settled in
-     *     time
-     * @param failed whether so behind {@link QueueConsumer#fail}, and if its consumer is closed
+     * @param released true if the delay applies after {@link QueueConsumer#release} and after an
+     *     acknowledgement timeout
+     * @param failed true if the delay applies after {@link QueueConsumer#fail} and after the
+     *     consumer is closed
      */
     public record RetryDelay(long millis, long mostMillis, boolean released, boolean failed) {
-        /** It may be delivered again at once. */
+        /** No delay: a returned message can be delivered again immediately. */
         public static final RetryDelay NONE = new RetryDelay(0, 0, false, false);
 
         public RetryDelay {
-            atLeast(0, millis, "a delay");
-            atLeast(0, mostMillis, "a longest delay");
+            atLeast(0, millis, "the retry delay");
+            atLeast(0, mostMillis, "the maximum retry delay");
         }
     }
 
-    /** A message may come back twenty times; consumers compete; nothing else is limited. */
+    /**
+     * The default options: a message may be returned twenty times, consumers compete for messages,
+     * and there are no other limits.
+     */
     public static final QueueOptions DEFAULT =
             new QueueOptions(
                     20,
@@ -93,27 +104,32 @@ public record QueueOptions(
     private static final int MOST_PRIORITIES = 255;
 
     /**
-     * @throws IllegalArgumentException naming the fault
+     * Validates the options.
+     *
+     * @throws IllegalArgumentException if a value is out of range or two options conflict
      */
     public QueueOptions {
-        atLeast(-1, deliveryLimit, "a delivery limit");
-        atLeast(-1, acknowledgeWithinMillis, "a time to acknowledge within");
-        atLeast(-1, messageTtlMillis, "a time to live");
-        atLeast(-1, maxMessages, "a number of messages");
-        atLeast(-1, maxBytes, "a number of bytes");
-        atLeast(-1, maxInFlight, "a number of messages in flight");
-        atLeast(0, maxPriority, "a highest priority");
+        atLeast(-1, deliveryLimit, "the delivery limit");
+        atLeast(-1, acknowledgeWithinMillis, "the acknowledgement timeout");
+        atLeast(-1, messageTtlMillis, "the message time to live");
+        atLeast(-1, maxMessages, "the maximum number of messages");
+        atLeast(-1, maxBytes, "the maximum number of bytes");
+        atLeast(-1, maxInFlight, "the maximum number of messages in flight");
+        atLeast(0, maxPriority, "the maximum priority");
         if (maxPriority > MOST_PRIORITIES) {
             throw new IllegalArgumentException(
-                    "a highest priority is at most " + MOST_PRIORITIES + ", not " + maxPriority);
+                    "the maximum priority must be at most "
+                            + MOST_PRIORITIES
+                            + ", not "
+                            + maxPriority);
         }
         if (orderedByKey && maxPriority > 0) {
             throw new IllegalArgumentException(
-                    "a queue delivers by priority or in the order of each key, not both");
+                    "a queue can be ordered by priority or by key, but not both");
         }
     }
 
-    /** Without an {@code orderHeader}. */
+    /** Creates options without an {@code orderHeader}. */
     public QueueOptions(
             int deliveryLimit,
             boolean singleActiveConsumer,
@@ -143,7 +159,7 @@ public record QueueOptions(
                 "");
     }
 
-    /** With any number of messages in flight. */
+    /** Creates options without an {@code orderHeader} or a limit on in-flight messages. */
     public QueueOptions(
             int deliveryLimit,
             boolean singleActiveConsumer,
@@ -173,31 +189,35 @@ public record QueueOptions(
 
     private static void atLeast(long least, long value, String what) {
         if (value < least) {
-            throw new IllegalArgumentException(what + " is " + least + " or more, not " + value);
+            throw new IllegalArgumentException(
+                    what + " must be at least " + least + ", not " + value);
         }
     }
 
-    /** See {@code deliveryLimit}. */
+    /** Returns a copy with the given {@link #deliveryLimit()}. */
     public QueueOptions withDeliveryLimit(int limit) {
         return with(it -> it.deliveryLimit = limit);
     }
 
-    /** See {@code singleActiveConsumer}. */
+    /** Returns a copy with the given {@link #singleActiveConsumer()}. */
     public QueueOptions withSingleActiveConsumer(boolean single) {
         return with(it -> it.singleActiveConsumer = single);
     }
 
-    /** See {@code acknowledgeWithinMillis}. */
+    /** Returns a copy with the given {@link #acknowledgeWithinMillis()}. */
     public QueueOptions withAcknowledgeWithin(long millis) {
         return with(it -> it.acknowledgeWithinMillis = millis);
     }
 
-    /** See {@code messageTtlMillis}. */
+    /** Returns a copy with the given {@link #messageTtlMillis()}. */
     public QueueOptions withMessageTtl(long millis) {
         return with(it -> it.messageTtlMillis = millis);
     }
 
-    /** See {@code maxMessages}, {@code maxBytes} and {@code overflow}. */
+    /**
+     * Returns a copy with the given {@link #maxMessages()}, {@link #maxBytes()} and {@link
+     * #overflow()}.
+     */
     public QueueOptions withLimits(long messages, long bytes, Overflow beyond) {
         return with(
                 it -> {
@@ -207,32 +227,32 @@ public record QueueOptions(
                 });
     }
 
-    /** See {@code maxPriority}. */
+    /** Returns a copy with the given {@link #maxPriority()}. */
     public QueueOptions withMaxPriority(int highest) {
         return with(it -> it.maxPriority = highest);
     }
 
-    /** See {@code keepsDead}. */
+    /** Returns a copy with the given {@link #keepsDead()}. */
     public QueueOptions withKeepsDead(boolean keeps) {
         return with(it -> it.keepsDead = keeps);
     }
 
-    /** See {@code orderedByKey}. */
+    /** Returns a copy with the given {@link #orderedByKey()}. */
     public QueueOptions withOrderedByKey(boolean ordered) {
         return with(it -> it.orderedByKey = ordered);
     }
 
-    /** See {@code orderHeader}. */
+    /** Returns a copy with the given {@link #orderHeader()}. */
     public QueueOptions withOrderHeader(String name) {
         return with(it -> it.orderHeader = name);
     }
 
-    /** See {@code retryDelay}. */
+    /** Returns a copy with the given {@link #retryDelay()}. */
     public QueueOptions withRetryDelay(RetryDelay delay) {
         return with(it -> it.retryDelay = delay);
     }
 
-    /** See {@code maxInFlight}. */
+    /** Returns a copy with the given {@link #maxInFlight()}. */
     public QueueOptions withMaxInFlight(int messages) {
         return with(it -> it.maxInFlight = messages);
     }
@@ -243,7 +263,7 @@ public record QueueOptions(
         return draft.done();
     }
 
-    /** A copy that may still change. */
+    /** A mutable copy of the options, used by the {@code with} methods. */
     private static final class Draft {
         private int deliveryLimit;
         private boolean singleActiveConsumer;

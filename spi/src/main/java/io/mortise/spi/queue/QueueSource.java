@@ -5,21 +5,22 @@ package io.mortise.spi.queue;
 import io.mortise.spi.TopicId;
 
 /**
- * What a {@link TopicQueue} reads.
+ * The topic and partitions that a {@link TopicQueue} reads.
  *
- * @param partition its index, or {@link #ALL}
+ * @param partition the partition index, or {@link #ALL}
  */
 public record QueueSource(TopicId topic, int partition) {
-    /** Every partition; one that is added later from its first record. */
+    /** Selects all partitions. A partition that is added later is read from its first record. */
     public static final int ALL = -1;
 
     public QueueSource {
         if (partition < ALL) {
-            throw new IllegalArgumentException("a partition is -1 or more, not " + partition);
+            throw new IllegalArgumentException(
+                    "the partition must be at least -1, not " + partition);
         }
     }
 
-    /** Whether it reads that partition of its topic. */
+    /** Returns true if this source includes the topic's partition with the given index. */
     public boolean includes(int index) {
         return partition == ALL || partition == index;
     }

@@ -9,13 +9,14 @@ import io.mortise.spi.TenantId;
 import java.util.Map;
 
 /**
- * What a queue is declared as; only its options change while it lives, by {@link Queue#change}.
+ * The declaration of a queue. Only the options can change afterwards, through {@link Queue#change}.
  *
- * @param name 1 to 65535 bytes of UTF-8 without NUL; those that begin with {@code $} are the
- *     broker's own
- * @param durable whether it outlives the broker's process, with its filters and with what was
- *     acknowledged; one that is not costs no disk
- * @param attributes of whoever declares it, kept as they are and never looked at
+ * @param name 1 to 65535 bytes of UTF-8 without NUL. Names that begin with {@code $} are reserved
+ *     for the broker
+ * @param durable true if the queue, its filters and its acknowledgements survive a restart of the
+ *     broker. A queue that is not durable uses no disk space
+ * @param attributes data of the declaring plugin, which the kernel stores unchanged and never
+ *     interprets
  */
 public record QueueSpec(
         TenantId tenant,
@@ -26,18 +27,23 @@ public record QueueSpec(
     private static final int MOST_BYTES = 65_535;
 
     /**
-     * @throws IllegalArgumentException naming the fault
+     * Validates the name and copies the attributes.
+     *
+     * @throws IllegalArgumentException if the name is invalid
      */
     public QueueSpec {
         int bytes = name.getBytes(UTF_8).length;
         if (bytes == 0 || bytes > MOST_BYTES || name.indexOf('\0') >= 0) {
             throw new IllegalArgumentException(
-                    "a queue's name has 1 to " + MOST_BYTES + " bytes without NUL, not " + bytes);
+                    "a queue name must have 1 to "
+                            + MOST_BYTES
+                            + " bytes and no NUL; its length is "
+                            + bytes);
         }
         attributes = Map.copyOf(attributes);
     }
 
-    /** With the default options and without attributes. */
+    /** Creates a declaration with the default options and no attributes. */
     public QueueSpec(TenantId tenant, String name, boolean durable) {
         this(tenant, name, durable, QueueOptions.DEFAULT, Map.of());
     }

@@ -14,51 +14,60 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * The queues of this node. Any thread; every call returns at once. Stages complete on the executor
- * that was given, or fail there with a {@link io.mortise.spi.RefusedException}.
+ * The queues of this node. Methods may be called from any thread and return immediately. Stages
+ * complete on the given executor, or fail there with a {@link io.mortise.spi.RefusedException}.
  */
 @ProviderType
 public interface Queues {
     /**
-     * Finds the queue of that name or makes it. One that is there stays as it is, whatever {@code
-     * spec} and {@code filters} say: compare {@link Queue#spec} where that matters. Two who declare
-     * at once get the same queue, and one of them made it.
+     * Returns the queue with the given name, creating it if it does not exist. An existing queue is
+     * left unchanged, regardless of {@code spec} and {@code filters}; compare {@link Queue#spec} if
+     * that matters. Concurrent declarations return the same queue, and one of them reports that it
+     * created the queue.
      *
-     * @param filters what it has from the beginning, as by {@link Queue#addFilter}; kill -9 leaves
-     *     the queue with all of them, or no queue
-     * @return completes once a durable queue outlives kill -9
+     * @param filters the initial filters, as for {@link Queue#addFilter}. After a crash, the queue
+     *     either has all of them or does not exist
+     * @return a stage that, for a durable queue, completes once the queue would survive a broker
+     *     crash
      */
     CompletionStage<Declared> declare(
             QueueSpec spec, Collection<AddressFilter> filters, Executor executor);
 
-    /** The same without filters. */
+    /** Declares a queue without filters. See {@link #declare(QueueSpec, Collection, Executor)}. */
     default CompletionStage<Declared> declare(QueueSpec spec, Executor executor) {
         return declare(spec, List.of(), executor);
     }
 
-    /** The queue of that name, or null; see {@link #ledHere}. */
+    /**
+     * Returns the queue with the given name, or null if this node has no such queue. See {@link
+     * #ledHere}.
+     */
     @Nullable Queue find(TenantId tenant, String name);
 
     /**
-     * Whether it is this node that has the queue of that name, if there is one. Then all its
-     * consumers are here, too; otherwise nothing is known of it here.
+     * Returns true if this node is responsible for the queue with the given name, whether or not
+     * the queue exists. If so, all its consumers are on this node too. Otherwise this node has no
+     * information about the queue.
      */
     default boolean ledHere(TenantId tenant, String name) {
-        return true; // of a broker with one node
+        return true; // default for a single-node broker
     }
 
-    /** All queues of a tenant that clients declared, in no order. */
+    /** Returns all queues of a tenant that clients have declared, in no particular order. */
     Collection<Queue> all(TenantId tenant);
 
-    /** The queues over topics and partitions; null if the broker has none. Always the same. */
+    /**
+     * Returns the registry of queues that read whole topics or partitions, or null if the broker
+     * does not support them. The result is the same on every call.
+     */
     default @Nullable TopicQueues topicQueues() {
         return null;
     }
 
     /**
-     * What became of a declaration.
+     * The result of a declaration.
      *
-     * @param created false if it was there
+     * @param created false if the queue already existed
      */
     record Declared(Queue queue, boolean created) {}
 }

@@ -3,30 +3,38 @@
 package io.mortise.spi.queue;
 
 /**
- * A condition on the headers of a message, as JMS 2.0, section 3.8.1, writes them: {@code type =
- * 'car' AND (weight > 2500 OR colour IN ('red', 'blue'))}. There are {@code = <> < <= > >=}, {@code
- * + - * /}, {@code BETWEEN}, {@code IN}, {@code LIKE} with {@code ESCAPE}, {@code IS NULL}, {@code
- * AND}, {@code OR}, {@code NOT}, texts in single quotes, numbers, {@code TRUE} and {@code FALSE}.
+ * A condition on the headers of a message, in the syntax of JMS 2.0, section 3.8.1. An example is
+ * {@code type = 'car' AND (weight > 2500 OR colour IN ('red', 'blue'))}. The language has the
+ * operators {@code = <> < <= > >=}, {@code + - * /}, {@code BETWEEN}, {@code IN}, {@code LIKE} with
+ * {@code ESCAPE}, {@code IS NULL}, {@code AND}, {@code OR} and {@code NOT}, as well as strings in
+ * single quotes, numbers, {@code TRUE} and {@code FALSE}.
  *
- * <p>A name is that of a header as {@link io.mortise.spi.broker.StoredMessage#headers} shows it,
- * the first if there are several; in double quotes it may have any characters: {@code
- * "content-type"}. Headers are text. Compared with a number, one is the number that it says,
- * likewise {@code true} and {@code false}; two headers are compared as numbers if both are. One
- * that is not there, or does not say what is asked for, makes a condition neither true nor false,
- * and such messages are not selected.
+ * <p>An identifier refers to the first header of that name in {@link
+ * io.mortise.spi.broker.StoredMessage#headers}. In double quotes it may contain any characters, as
+ * in {@code "content-type"}.
  *
- * @param text is looked at when it is used: who gives a wrong one to a queue is refused
+ * <p>Header values are text. A header is parsed as a number if it is compared with a number, and as
+ * {@code true} or {@code false} if it is compared with a boolean. Two headers are compared as
+ * numbers if both are numeric. If a header is missing or cannot be parsed as the required type, the
+ * condition is neither true nor false, and the message is not selected.
+ *
+ * @param text the expression. It is parsed only when it is used, and a queue refuses a filter with
+ *     an invalid selector
  */
 public record Selector(String text) {
     private static final int MOST_CHARACTERS = 65_535;
 
     /**
-     * @throws IllegalArgumentException naming the fault
+     * Checks the length and characters of the text, but not its syntax.
+     *
+     * @throws IllegalArgumentException if the text is blank, is too long or contains NUL
      */
     public Selector {
         if (text.isBlank() || text.length() > MOST_CHARACTERS || text.indexOf('\0') >= 0) {
             throw new IllegalArgumentException(
-                    "a selector has 1 to " + MOST_CHARACTERS + " characters without NUL");
+                    "a selector must not be blank, and must have at most "
+                            + MOST_CHARACTERS
+                            + " characters and no NUL");
         }
     }
 

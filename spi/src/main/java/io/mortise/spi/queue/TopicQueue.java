@@ -13,36 +13,40 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * A queue of all messages of one topic, or of one of its partitions, from given offsets on: what
- * Kafka calls a share partition. Retention does not wait for it, so its messages keep their {@link
- * QueueDelivery#partition partition} and offset. It is deleted some seconds after its topic. Adding
- * or removing a filter is refused as {@code UNSUPPORTED}.
+ * A queue of all messages in one topic or one partition, starting at given offsets. It corresponds
+ * to a share partition in Kafka.
+ *
+ * <p>Retention does not wait for this queue, so its messages keep their {@link
+ * QueueDelivery#partition partition} and offset. The queue is deleted a few seconds after its
+ * topic. Adding or removing a filter is refused with {@code UNSUPPORTED}.
  */
 @ProviderType
 public interface TopicQueue extends Queue {
-    /** As a start offset: the first record that the partition has. */
+    /** The start offset that selects the first available record of a partition. */
     long EARLIEST = 0;
 
-    /** As a start offset: the last stable offset. */
+    /** The start offset that selects the last stable offset of a partition. */
     long LATEST = Long.MAX_VALUE;
 
-    /** What it reads. */
+    /** Returns the topic and partitions that this queue reads. */
     QueueSource source();
 
     /**
-     * How it stands in each of its partitions that is led here, by index. What was settled before
-     * by the same thread is in.
+     * Returns the queue's position in each of its partitions that this node leads, ordered by
+     * index. The result includes every earlier settlement by the calling thread.
      */
     CompletionStage<List<Position>> positions(Executor executor);
 
     /**
-     * Begins anew in one partition: everything from {@code offset} on is delivered as if it had
-     * never been, and nothing below. Consumers hear {@link QueueListener#overdue} for what they had
-     * of that partition.
+     * Resets the queue's position in one partition. All messages at and above {@code offset} are
+     * delivered as if for the first time, and no message below it is delivered. Consumers receive
+     * {@link QueueListener#overdue} for their unsettled messages from that partition.
      *
-     * @param offset outside the log: its nearer end
-     * @return completes once it holds; of a durable queue it outlives kill -9 then. Refused as
-     *     {@code NOT_READY} if the queue reads no such partition now
+     * @param offset the new position. An offset outside the log is moved to the nearer end of the
+     *     log
+     * @return a stage that completes once the position applies and, for a durable queue, would
+     *     survive a broker crash. It fails with {@code NOT_READY} if the queue does not currently
+     *     read that partition
      */
     CompletionStage<Void> seek(int partition, long offset, Executor executor);
 
@@ -52,13 +56,14 @@ public interface TopicQueue extends Queue {
     }
 
     /**
-     * Sets whether a queue of one partition delivers the records of a transaction at once, whatever
-     * its outcome, or when it commits. The change applies to records that the queue has not read
-     * yet, and to all records after a {@link #seek}. No committed record is lost by a change;
-     * switching it off delivers the records of open transactions again when they commit.
+     * Sets whether a queue of one partition delivers the records of a transaction immediately,
+     * regardless of its outcome, or only when it commits. The change applies to records that the
+     * queue has not read yet, and to all records after a {@link #seek}. A change loses no committed
+     * record. After the option is disabled, the records of open transactions are delivered again
+     * when they commit.
      *
-     * @return completes when the change is durable. Refused as {@code UNSUPPORTED} by a queue of a
-     *     whole topic
+     * @return a stage that completes when the change is durable. It fails with {@code UNSUPPORTED}
+     *     for a queue of a whole topic
      */
     default CompletionStage<Void> readUncommitted(boolean enabled, Executor executor) {
         return CompletableFuture.failedFuture(
@@ -67,40 +72,41 @@ public interface TopicQueue extends Queue {
     }
 
     /**
-     * Lets a lease expire {@code millis} from now; 0 releases the message.
+     * Sets a lease to expire {@code millis} from now. With 0, the message is released.
      *
-     * @return completes once the result outlives kill -9
+     * @return a stage that completes once the result would survive a broker crash
      */
     default CompletionStage<QueueLease.Result> renewLease(
             QueueLease lease, long millis, Executor executor) {
-        return CompletableFuture.completedFuture(QueueLease.Result.EXPIRED); // it has no leases
+        return CompletableFuture.completedFuture(QueueLease.Result.EXPIRED); // default: no leases
     }
 
     /**
-     * Ends a lease.
+     * Ends a lease with the given outcome.
      *
-     * @return completes once the result outlives kill -9
+     * @return a stage that completes once the result would survive a broker crash
      */
     default CompletionStage<QueueLease.Result> endLease(
             QueueLease lease, QueueLease.Outcome outcome, Executor executor) {
-        return CompletableFuture.completedFuture(QueueLease.Result.EXPIRED); // it has no leases
+        return CompletableFuture.completedFuture(QueueLease.Result.EXPIRED); // default: no leases
     }
 
     /**
-     * Reports that clients cannot reach the queue for a while. The current leases stay valid, but
-     * their expiry counts as no return unless they are renewed first. A restart of the broker has
-     * the same effect.
+     * Reports that clients are temporarily unable to reach the queue. The current leases stay
+     * valid, but their expiry does not count as a return of the message unless they are renewed
+     * first. A restart of the broker has the same effect.
      */
     default void interruptLeases() {
-        // It has no leases.
+        // Default for a queue without leases.
     }
 
     /**
-     * How a queue stands in one partition.
+     * The position of a queue in one partition.
      *
-     * @param firstUnsettled the lowest offset that is not settled; {@code endOffset} if all are
-     * @param unsettled messages that wait, are not due or are with consumers; of what the queue has
-     *     not read yet every offset counts
+     * @param firstUnsettled the lowest offset that is not settled, or {@code endOffset} if all are
+     *     settled
+     * @param unsettled the number of messages that are ready, delayed or in flight. In the range
+     *     that the queue has not read yet, every offset counts as a message
      * @param endOffset the partition's high watermark
      */
     record Position(int partition, long firstUnsettled, long unsettled, long endOffset) {}

@@ -13,31 +13,36 @@ import java.util.concurrent.Executor;
 import java.util.function.IntToLongFunction;
 
 /**
- * The {@link TopicQueue}s of this node, from {@link Queues#topicQueues}. Their names are apart from
- * those of other queues and shared by all plugins: begin them with the protocol's name. Threading
- * as for {@link Queues}.
+ * The {@link TopicQueue}s of this node, obtained from {@link Queues#topicQueues}. Their namespace
+ * is separate from that of other queues but shared by all plugins, so prefix each name with the
+ * protocol's name. The threading rules are those of {@link Queues}.
  */
 @ProviderType
 public interface TopicQueues {
-    /** Whether those that were kept are known; until then none is found, and none is made. */
+    /**
+     * Returns true once the stored queues have been loaded. Until then, no queue can be found or
+     * created.
+     */
     boolean ready();
 
     /**
-     * Finds the queue of that name or makes it. One that is there stays as it is, whatever it
-     * reads: put the topic's id into the name where a topic may be deleted and made again.
+     * Returns the queue with the given name, creating it if it does not exist. An existing queue is
+     * left unchanged, regardless of its source. Include the topic's id in the name if the topic may
+     * be deleted and created again.
      *
-     * @param start the first offset for each partition's index, as for {@link TopicQueue#seek};
-     *     asked before this returns
-     * @return completes once a durable queue outlives kill -9. Refused as {@code UNKNOWN_TOPIC} if
-     *     the tenant has no such topic or partition or the topic is internal, as {@code NOT_READY}
-     *     while a partition is not led here
+     * @param start maps a partition index to its first offset, as for {@link TopicQueue#seek}. It
+     *     is called before this method returns
+     * @return a stage that, for a durable queue, completes once the queue would survive a broker
+     *     crash. It fails with {@code UNKNOWN_TOPIC} if the tenant has no such topic or partition
+     *     or the topic is internal, and with {@code NOT_READY} while this node does not lead one of
+     *     the partitions
      */
     CompletionStage<TopicQueue> declare(
             QueueSpec spec, QueueSource source, IntToLongFunction start, Executor executor);
 
-    /** The queue of that name, or null. */
+    /** Returns the queue with the given name, or null if there is none. */
     @Nullable TopicQueue find(TenantId tenant, String name);
 
-    /** All of a tenant, in no order. */
+    /** Returns all topic queues of a tenant, in no particular order. */
     Collection<TopicQueue> all(TenantId tenant);
 }

@@ -1,8 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Queues: named subscriptions with an acknowledgement for each message. A queue owns no log; it
- * holds references into the topics that its filters match. Buffers are Netty's.
+ * Queues, which are named subscriptions whose messages are acknowledged individually. A queue has
+ * no message log of its own; it holds references to records in the topics that its filters match.
+ * This package uses Netty's buffers.
  */
 @NullMarked
 @Version("0.3.3")

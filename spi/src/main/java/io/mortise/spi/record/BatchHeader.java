@@ -5,9 +5,10 @@ package io.mortise.spi.record;
 import java.nio.ByteBuffer;
 
 /**
- * Reads the 61-byte header of a record batch v2 in place. All positions are absolute: {@code at} is
- * the index of the batch's first byte, all numbers are big endian. The CRC covers everything from
- * {@link #ATTRIBUTES} on, so base offset and leader epoch may be stamped without touching it.
+ * Reads the 61-byte header of a v2 record batch in place. All accesses are absolute: the parameter
+ * {@code at} is the index of the batch's first byte. All numbers are big-endian. The CRC covers
+ * everything from {@link #ATTRIBUTES} on, so the base offset and the leader epoch can be set
+ * without recomputing it.
  */
 public final class BatchHeader {
     public static final int BASE_OFFSET = 0;
@@ -24,93 +25,98 @@ public final class BatchHeader {
     public static final int BASE_SEQUENCE = 53;
     public static final int RECORD_COUNT = 57;
 
-    /** Bytes of the whole header: the first record begins here. */
+    /** The size of the header in bytes, which is also the position of the first record. */
     public static final int SIZE = 61;
 
-    /** Bytes of base offset and length, which {@link #LENGTH}'s value does not count. */
+    /**
+     * The size in bytes of the base offset and length fields, which the value at {@link #LENGTH}
+     * excludes.
+     */
     public static final int OVERHEAD = 12;
 
     /** Attribute bits 0-2: the compression codec (0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd). */
     public static final int COMPRESSION_MASK = 0x07;
 
-    /** Attribute bit 3: timestamps are the broker's append time. */
+    /** Attribute bit 3: the timestamps are the broker's append time. */
     public static final int LOG_APPEND_TIME = 0x08;
 
-    /** Attribute bit 4: part of a transaction. */
+    /** Attribute bit 4: the batch is part of a transaction. */
     public static final int TRANSACTIONAL = 0x10;
 
-    /** Attribute bit 5: a control batch. */
+    /** Attribute bit 5: the batch is a control batch. */
     public static final int CONTROL = 0x20;
 
     /**
-     * Attribute bit 14: built by the broker; only there are {@code m.*} headers believed. Refused
-     * from clients.
+     * Attribute bit 14: the broker built the batch. The {@code m.*} headers are trusted only in
+     * such batches. A client's batch with this bit is refused.
      */
     public static final int BROKER_BUILT = 0x4000;
 
     private BatchHeader() {}
 
-    /** Offset of the first record. */
+    /** Returns the offset of the first record. */
     public static long baseOffset(ByteBuffer batch, int at) {
         return batch.getLong(at + BASE_OFFSET);
     }
 
-    /** Bytes of the whole batch, header included. */
+    /** Returns the size of the whole batch in bytes, including the header. */
     public static int sizeInBytes(ByteBuffer batch, int at) {
         return batch.getInt(at + LENGTH) + OVERHEAD;
     }
 
-    /** Offset of the last record. */
+    /** Returns the offset of the last record. */
     public static long lastOffset(ByteBuffer batch, int at) {
         return baseOffset(batch, at) + batch.getInt(at + LAST_OFFSET_DELTA);
     }
 
-    /** Epoch of the leader that stamped the batch. */
+    /** Returns the epoch of the leader that appended the batch. */
     public static int leaderEpoch(ByteBuffer batch, int at) {
         return batch.getInt(at + LEADER_EPOCH);
     }
 
-    /** Format version; 2 is the only one on a log. */
+    /** Returns the format version. Logs contain only version 2. */
     public static byte magic(ByteBuffer batch, int at) {
         return batch.get(at + MAGIC);
     }
 
-    /** CRC-32C of everything from the attributes on, unsigned in the low 32 bits. */
+    /**
+     * Returns the stored CRC-32C of all bytes from the attributes on, as an unsigned 32-bit value.
+     */
     public static int crc(ByteBuffer batch, int at) {
         return batch.getInt(at + CRC);
     }
 
-    /** The attribute bits. */
+    /** Returns the attribute bits. */
     public static int attributes(ByteBuffer batch, int at) {
         return batch.getShort(at + ATTRIBUTES) & 0xFFFF;
     }
 
-    /** Timestamp of the first record, in milliseconds since 1970. */
+    /** Returns the timestamp of the first record, in milliseconds since the Unix epoch. */
     public static long baseTimestamp(ByteBuffer batch, int at) {
         return batch.getLong(at + BASE_TIMESTAMP);
     }
 
-    /** Greatest timestamp of a record, in milliseconds since 1970. */
+    /** Returns the highest record timestamp, in milliseconds since the Unix epoch. */
     public static long maxTimestamp(ByteBuffer batch, int at) {
         return batch.getLong(at + MAX_TIMESTAMP);
     }
 
-    /** The idempotent producer, or -1. */
+    /** Returns the id of the idempotent producer, or -1 if there is none. */
     public static long producerId(ByteBuffer batch, int at) {
         return batch.getLong(at + PRODUCER_ID);
     }
 
-    /** The producer's epoch, or -1. */
+    /** Returns the producer's epoch, or -1 if there is none. */
     public static short producerEpoch(ByteBuffer batch, int at) {
         return batch.getShort(at + PRODUCER_EPOCH);
     }
 
-    /** Sequence number of the first record, or -1. */
+    /** Returns the sequence number of the first record, or -1 if there is none. */
     public static int baseSequence(ByteBuffer batch, int at) {
         return batch.getInt(at + BASE_SEQUENCE);
     }
 
-    /** Number of records. */
+    /** Returns the number of records. */
     public static int recordCount(ByteBuffer batch, int at) {
         return batch.getInt(at + RECORD_COUNT);
     }

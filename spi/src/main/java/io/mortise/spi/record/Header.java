@@ -3,10 +3,10 @@
 package io.mortise.spi.record;
 
 /**
- * One record header.
+ * A record header.
  *
- * @param name UTF-8 on the wire
- * @param value not copied: the maker must not change it afterwards
+ * @param name the name, which is encoded as UTF-8 on the wire
+ * @param value the value. It is not copied, so the caller must not modify it afterwards
  */
-@SuppressWarnings("ArrayRecordComponent") // a value that is handed through, never compared
+@SuppressWarnings("ArrayRecordComponent") // passed through, never compared
 public record Header(String name, byte[] value) {}

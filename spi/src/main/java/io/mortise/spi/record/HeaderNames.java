@@ -3,72 +3,81 @@
 package io.mortise.spi.record;
 
 /**
- * Names of record headers that carry properties across protocols; docs/mapping.md is the whole
- * table. Names with the prefix {@code m.} are the broker's: believed only in batches with {@link
- * BatchHeader#BROKER_BUILT}.
+ * The names of the record headers that carry message properties across protocols. The complete
+ * table is in docs/mapping.md. Names with the prefix {@code m.} are reserved for the broker, and
+ * are trusted only in batches that have {@link BatchHeader#BROKER_BUILT} set.
  */
 public final class HeaderNames {
-    /** MIME type of the value, UTF-8. */
+    /** The MIME type of the record's value, as UTF-8. */
     public static final String CONTENT_TYPE = "content-type";
 
-    /** Address that an answer goes to (MQTT Response Topic), UTF-8. */
+    /** The address to which a response is sent (MQTT Response Topic), as UTF-8. */
     public static final String REPLY_TO = "reply-to";
 
-    /** Opaque bytes that an answer repeats (MQTT Correlation Data). */
+    /** Opaque bytes that a response repeats (MQTT Correlation Data). */
     public static final String CORRELATION_ID = "correlation-id";
 
-    /** Prefix of the broker's own headers. */
+    /** The prefix of the headers that are reserved for the broker. */
     public static final String RESERVED_PREFIX = "m.";
 
-    /** Quality of service that it was published at: one byte 0 or 2; absent means 1. */
+    /**
+     * The quality of service with which the message was published, as one byte with the value 0 or
+     * 2. An absent header means QoS 1.
+     */
     public static final String QOS = "m.q";
 
-    /** Published with the retain flag: an empty value. */
+    /** Marks a message that was published with the retain flag. The value is empty. */
     public static final String RETAINED = "m.r";
 
     /**
-     * Lifetime from the record's timestamp, or from {@link #DUE} if that is later, big endian: four
-     * bytes, unsigned, are seconds, eight are milliseconds.
+     * The lifetime of the message, measured from the record's timestamp or from {@link #DUE},
+     * whichever is later. The value is big-endian: either four bytes of unsigned seconds or eight
+     * bytes of milliseconds.
      */
     public static final String EXPIRY = "m.x";
 
-    /** Priority of the message: one byte, unsigned; absent means 0. */
+    /** The priority of the message, as one unsigned byte. An absent header means priority 0. */
     public static final String PRIORITY = "m.p";
 
     /**
-     * A {@code Publisher} has the message held until then: milliseconds since 1970, eight bytes,
-     * big endian.
+     * The time until which a {@code Publisher} holds the message back, in milliseconds since the
+     * Unix epoch, as eight big-endian bytes.
      */
     public static final String DUE = "m.d";
 
     /**
-     * An inbound exactly-once publish: session incarnation (8 bytes), the session's count of such
-     * publishes (8), packet identifier (2), all big endian, client id (UTF-8).
+     * Identifies an inbound exactly-once publish. The value consists of the session incarnation (8
+     * bytes), the session's count of such publishes (8 bytes) and the packet identifier (2 bytes),
+     * all big-endian, followed by the client id as UTF-8.
      */
     public static final String EXACTLY_ONCE = "m.e";
 
-    /** Session that published, for subscriptions that do not want their own: client id (UTF-8). */
+    /**
+     * The client id of the publishing session, as UTF-8. It is used by subscriptions that exclude
+     * their session's own messages.
+     */
     public static final String ORIGIN = "m.o";
 
-    /** MQTT Payload Format Indicator 1 (UTF-8 text): an empty value. */
+    /** Marks a payload as UTF-8 text (MQTT Payload Format Indicator 1). The value is empty. */
     public static final String UTF8_PAYLOAD = "m.u";
 
     /**
-     * Of a message published by AMQP 0-9-1: exchange and routing key, each with its length in one
-     * byte before it, then property flags and properties as they came.
+     * The envelope of a message that was published with AMQP 0-9-1. The value consists of the
+     * exchange and the routing key, each preceded by its length in one byte, followed by the
+     * property flags and properties as they were received.
      */
     public static final String AMQP = "m.a";
 
     /**
-     * Of such a message whose routing keys say more than {@link #AMQP}: a field table with all of
-     * them ({@code keys}) if it is a dead letter, and those that consumers are not shown ({@code
-     * hidden}).
+     * The routing keys of an AMQP 0-9-1 message that {@link #AMQP} does not contain, as a field
+     * table. The entry {@code keys} holds all routing keys of a dead letter, and {@code hidden}
+     * holds those that are not shown to consumers.
      */
     public static final String AMQP_KEYS = "m.k";
 
     /**
-     * The name of a queue that was full and does not get the message although a filter matches it,
-     * UTF-8. Repeated for each such queue.
+     * The name of a queue, as UTF-8, that was full and therefore does not receive the message
+     * although one of its filters matches. The header is repeated for each such queue.
      */
     public static final String REFUSED_BY = "m.n";
 

@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The unit on every log: the Kafka record batch, version 2 (KIP-98), byte for byte; and the names
- * of the headers by which properties of other protocols travel.
+ * The storage format of every log, which is exactly Kafka's record batch version 2 (KIP-98), and
+ * the names of the headers that carry the message properties of other protocols.
  */
 @NullMarked
 @Version("1.1.0")

@@ -4,12 +4,15 @@ package io.mortise.spi.runtime;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Time. Any thread. */
+/** A source of time. Methods may be called from any thread. */
 @ProviderType
 public interface Clock {
-    /** Milliseconds since 1970-01-01T00:00Z; may jump either way. */
+    /**
+     * Returns the wall-clock time in milliseconds since 1970-01-01T00:00Z. It may jump forwards or
+     * backwards.
+     */
     long wallMillis();
 
-    /** Monotone nanoseconds from an arbitrary origin, for durations. */
+    /** Returns monotonic nanoseconds from an arbitrary origin, for measuring durations. */
     long nanoTime();
 }

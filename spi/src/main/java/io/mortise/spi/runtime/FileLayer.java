@@ -10,59 +10,66 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The files of one disk: what every file engine stands on. Paths are relative, with {@code /}
- * between names, below one root directory; {@code ..} is refused. Any thread may call.
+ * The file system of one disk, on which all file-based storage engines are built. Paths are
+ * relative to a root directory and use {@code /} as the separator. Paths that contain {@code ..}
+ * are refused. Methods may be called from any thread.
  *
- * <p>What survives power loss: bytes after {@link StorageFile#force}, and names (creation, rename,
- * deletion) after {@link #forceDirectory} of the directory that holds them; nothing else is
- * promised.
+ * <p>The content of a file survives a power loss after {@link StorageFile#force}. The creation,
+ * renaming or deletion of a file survives a power loss after {@link #forceDirectory} on the
+ * directory that contains it. There are no other guarantees.
  */
 @ProviderType
 public interface FileLayer {
-    /** How {@link #open} treats a file that is there or is not. */
+    /** Determines how {@link #open} treats an existing or missing file. */
     enum OpenMode {
-        /** Must exist; writes are refused. */
+        /** The file must exist, and writes are refused. */
         READ,
-        /** Created if absent, kept if present. */
+        /** The file is created if it is missing. An existing file keeps its content. */
         WRITE,
-        /** Must not exist. */
+        /** The file is created and must not exist yet. */
         CREATE_NEW
     }
 
     /**
-     * @throws java.nio.file.NoSuchFileException READ of an absent file, or no such directory
-     * @throws java.nio.file.FileAlreadyExistsException CREATE_NEW of a present file
+     * Opens a file.
+     *
+     * @throws java.nio.file.NoSuchFileException if the directory does not exist, or if the mode is
+     *     {@code READ} and the file does not exist
+     * @throws java.nio.file.FileAlreadyExistsException if the mode is {@code CREATE_NEW} and the
+     *     file exists
      */
     StorageFile open(String path, OpenMode mode) throws IOException;
 
-    /** Whether a file or directory of that name is there. */
+    /** Returns true if a file or directory exists at the given path. */
     boolean exists(String path) throws IOException;
 
     /**
-     * The names (not paths) directly in {@code directory}, sorted; empty if the directory is
-     * absent.
+     * Returns the sorted names, not paths, of the entries directly in {@code directory}. Returns an
+     * empty list if the directory does not exist.
      */
     List<String> list(String directory) throws IOException;
 
-    /** Makes {@code directory} and its parents; all are durable when this returns. */
+    /**
+     * Creates {@code directory} and its parents. All of them are durable when this method returns.
+     */
     void createDirectories(String directory) throws IOException;
 
-    /** Renames atomically, replacing {@code to}. */
+    /** Renames a file atomically, replacing {@code to} if it exists. */
     void rename(String from, String to) throws IOException;
 
-    /** Deletes a file or an empty directory; absent is no error. */
+    /** Deletes a file or an empty directory. Has no effect if it does not exist. */
     void delete(String path) throws IOException;
 
     /** Makes creations, renames and deletions in {@code directory} durable. */
     void forceDirectory(String directory) throws IOException;
 
-    /** Bytes that may still be written before the disk is full. */
+    /** Returns the number of bytes that can still be written before the disk is full. */
     long usableBytes() throws IOException;
 
     /**
-     * Takes an exclusive lock that dies with the process.
+     * Acquires an exclusive lock, which is released automatically if the process ends.
      *
-     * @throws IOException if another process holds it
+     * @throws IOException if another process holds the lock
      */
     Registration lock(String path) throws IOException;
 }

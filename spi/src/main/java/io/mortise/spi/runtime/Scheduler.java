@@ -7,24 +7,27 @@ import io.mortise.spi.Registration;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Runs tasks later or aside. Any thread may call. A task may block (each runs on a virtual thread
- * of its own, or on the one thread of a simulation); one that throws is logged and counted, and
- * ends nothing else.
+ * Runs tasks in the background, either immediately or after a delay. Methods may be called from any
+ * thread.
+ *
+ * <p>A task may block. Each task runs on its own virtual thread, or on the single thread of a
+ * simulation. An exception from a task is logged and counted, and does not affect other tasks.
  */
 @ProviderType
 public interface Scheduler {
-    /** Runs {@code task} soon, aside from the caller. */
+    /** Runs {@code task} asynchronously, as soon as possible. */
     void execute(Runnable task);
 
     /**
-     * Runs {@code task} once, not before {@code delayNanos} have passed; closing cancels what has
-     * not begun.
+     * Runs {@code task} once, after at least {@code delayNanos}. Closing the registration cancels
+     * the task if it has not started.
      */
     Registration schedule(Runnable task, long delayNanos);
 
     /**
-     * Runs {@code task} again and again, {@code delayNanos} after its last run ended; closing ends
-     * that, and a run under way completes.
+     * Runs {@code task} repeatedly, with {@code delayNanos} between the end of one run and the
+     * start of the next. Closing the registration cancels further runs, but a run in progress
+     * completes.
      */
     Registration repeat(Runnable task, long delayNanos);
 }

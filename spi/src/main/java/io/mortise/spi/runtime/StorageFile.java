@@ -10,22 +10,22 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
- * One open file. Positional reads and writes may be made by any thread, writes to overlapping
- * ranges by one at a time. Buffers are borrowed.
+ * An open file. Any thread may read and write at a position, but overlapping ranges must not be
+ * written concurrently. Buffers are borrowed for the duration of a call.
  */
 @ProviderType
 public interface StorageFile extends AutoCloseable {
-    /** The path it was opened by. */
+    /** Returns the path with which the file was opened. */
     String path();
 
-    /** Bytes, with what is not yet forced. */
+    /** Returns the size in bytes, including data that has not been forced yet. */
     long size() throws IOException;
 
     /**
      * Reads up to {@code target.remaining()} bytes.
      *
-     * @return the bytes read, fewer only at the end of the file, -1 if {@code position} is at or
-     *     past it
+     * @return the number of bytes read, which is less than requested only at the end of the file,
+     *     or -1 if {@code position} is at or beyond the end
      */
     int read(ByteBuffer target, long position) throws IOException;
 
@@ -33,29 +33,32 @@ public interface StorageFile extends AutoCloseable {
     void write(ByteBuffer source, long position) throws IOException;
 
     /**
-     * Writes all remaining bytes of {@code sources} one after the other, in as few system calls as
-     * may be.
+     * Writes all remaining bytes of {@code sources} consecutively, with as few system calls as
+     * possible.
      */
     void write(ByteBuffer[] sources, long position) throws IOException;
 
     /**
-     * Makes every byte written so far durable (fdatasync, which includes the size). After a failure
-     * the state of what was not yet durable is unknown: never retry, reopen and look.
+     * Makes all bytes written so far durable, as well as the file size (fdatasync). After a
+     * failure, the state of the data that was not yet durable is unknown. Never retry the call;
+     * reopen the file and check its content instead.
      */
     void force() throws IOException;
 
-    /** Cuts or, with zeros, grows the file to {@code size} bytes. */
+    /**
+     * Sets the file size to {@code size} bytes, by truncating the file or extending it with zeros.
+     */
     void truncate(long size) throws IOException;
 
     /**
-     * Writes zeros from the present end to {@code size}, so that later forces need no change of
-     * metadata.
+     * Writes zeros from the current end of the file up to {@code size}, so that later calls to
+     * {@link #force} need not update file system metadata.
      */
     void allocate(long size) throws IOException;
 
     /**
-     * The channel for zero-copy transfer to a socket, or null where there is none (a simulated
-     * file).
+     * Returns the channel for zero-copy transfer to a socket, or null if the file has none, as in a
+     * simulation.
      */
     @Nullable FileChannel channel();
 

@@ -1,8 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The world outside, handed in by its owner so that a whole broker can run on one thread from a
- * seed: clock, scheduler, files. Only the kernel's runtime (and a test) makes real ones.
+ * Abstractions of the environment: clock, scheduler and files. Components receive them from their
+ * owner, so that a whole broker can run deterministically on one thread from a seed. Only the
+ * kernel's runtime and tests create real implementations.
  */
 @NullMarked
 @Version("1.1.0")

@@ -12,48 +12,54 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The users and rules, to be read and changed: for protocols in which clients administer them. What
- * a client asks for is the plugin's to judge first. Reads are from this node's image and never
- * block; stages complete on the metadata thread once what was asked for is committed, or fail with
- * a {@link io.mortise.spi.RefusedException}. Any thread.
+ * Reads and changes users and access rules, for protocols through which clients administer them.
+ * The plugin must authorize each client request before it calls these methods.
+ *
+ * <p>Methods may be called from any thread. Reads use this node's image of the metadata and never
+ * block. Stages complete on the metadata thread once the change is committed, or fail with a {@link
+ * io.mortise.spi.RefusedException}.
  */
 @ProviderType
 public interface AccessControl {
     UserStore users();
 
     /**
-     * A password as {@link UserStore.StoredUser} keeps it, or null if no authenticator that keeps
-     * passwords is started. Slow on purpose: on no event loop.
+     * Encodes a password as the credential of a {@link UserStore.StoredUser}. Returns null if no
+     * authenticator that stores passwords is running. This is deliberately slow and must not be
+     * called on an event loop.
      *
-     * @param password borrowed
+     * @param password borrowed for the duration of the call
      */
     @Nullable String encode(byte[] password);
 
-    /** All rules of a tenant, in order of id. */
+    /** Returns all rules of a tenant, ordered by id. */
     List<AccessRule> rules(TenantId tenant);
 
-    /** The rules of all tenants, in no order. */
+    /** Returns the rules of all tenants, in no particular order. */
     default List<AccessRule> rules() {
-        return rules(TenantId.DEFAULT); // of a broker with one tenant
+        return rules(TenantId.DEFAULT); // default for a single-tenant broker
     }
 
     /**
-     * The rules, of either effect, that speak of a request as {@link Security#allowed} takes it.
-     * Reads all rules: on no event loop.
+     * Returns the allow and deny rules that match a request. The parameters are those of {@link
+     * Security#allowed}. This scans all rules and must not be called on an event loop.
      */
     default List<AccessRule> matching(
             Principal principal, String host, Operation operation, ResourceType type, String name) {
-        return List.of(); // of a broker that judges by no rules
+        return List.of(); // default for a broker without access rules
     }
 
-    /** Why nothing can ever match a rule, in words for who wrote it; null if something can. */
+    /**
+     * Returns an explanation for the rule's author if the rule can never match a request, or null
+     * if it can.
+     */
     default @Nullable String fault(AccessRule rule) {
         return null;
     }
 
     /**
-     * Takes rules away and adds others, all at once. One that is gone already, or is there already,
-     * is no error.
+     * Removes and adds rules atomically. Removing a rule that does not exist, or adding one that
+     * exists, is not an error.
      */
     CompletionStage<Void> change(Collection<AccessRule> removed, Collection<AccessRule> added);
 }

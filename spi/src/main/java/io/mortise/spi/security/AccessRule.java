@@ -10,16 +10,16 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * One rule of who may do what.
+ * A rule that allows or denies an operation on resources.
  *
- * @param id names the rule
- * @param tenant whose resources and principals it speaks of
- * @param principal {@code User:name}, or {@code User:*} for everyone
- * @param host the peer's address, a network as {@code 10.1.0.0/16} or {@code fd00::/8}, or {@code
- *     *}
- * @param pattern a name; a prefix; an MQTT topic filter over addresses; or a regular expression.
- *     {@code *} as a literal means every name
- * @param operation {@link Operation#ALL} for every one
+ * @param id the id of the rule
+ * @param tenant the tenant to whose resources and principals the rule applies
+ * @param principal {@code User:name}, or {@code User:*} for all users
+ * @param host the peer's address, a network such as {@code 10.1.0.0/16} or {@code fd00::/8}, or
+ *     {@code *}
+ * @param pattern a name, a prefix, an MQTT topic filter over addresses, or a regular expression,
+ *     depending on the pattern type. The literal {@code *} matches every name
+ * @param operation the operation, or {@link Operation#ALL} for every operation
  */
 public record AccessRule(
         String id,
@@ -31,16 +31,16 @@ public record AccessRule(
         PatternType patternType,
         String pattern,
         Operation operation) {
-    /** Before a user's name in {@link #principal}. */
+    /** The prefix of the user name in {@link #principal}. */
     public static final String USER = "User:";
 
     /**
-     * In a regular expression it stands for the client's id, where that has one as in MQTT, else
-     * for itself.
+     * A placeholder for the client id in a regular expression. If the client has no such id as in
+     * MQTT, the placeholder matches its own text.
      */
     public static final String CLIENT_ID = "{client_id}";
 
-    /** Longest principal, host or pattern in characters. */
+    /** The maximum combined length of the principal, host and pattern, in characters. */
     private static final int MAX_LENGTH = 1_024;
 
     public AccessRule {
@@ -51,11 +51,11 @@ public record AccessRule(
         boolean regex = patternType == PatternType.REGEX;
         if (pattern.isEmpty() && !regex || host.isEmpty()) {
             throw new IllegalArgumentException(
-                    "pattern and host must not be empty; '*' means every one");
+                    "pattern and host must not be empty; use '*' to match all");
         }
         if (principal.length() + host.length() + pattern.length() > MAX_LENGTH) {
             throw new IllegalArgumentException(
-                    "principal, host and pattern have more than "
+                    "principal, host and pattern must not exceed "
                             + MAX_LENGTH
                             + " characters together");
         }
@@ -66,7 +66,9 @@ public record AccessRule(
         }
     }
 
-    /** A rule with an id made from what it says: the same rule made twice is one rule. */
+    /**
+     * Creates a rule whose id is derived from its content, so that equal rules have the same id.
+     */
     public static AccessRule of(
             TenantId tenant,
             Effect effect,
@@ -92,11 +94,16 @@ public record AccessRule(
                 id, tenant, effect, principal, host, resourceType, patternType, pattern, operation);
     }
 
-    /** MQTT 5.0, 4.7.1: {@code +} stands alone in its level, {@code #} alone in the last one. */
+    /**
+     * Checks that {@code +} occupies a whole level and that {@code #} occupies the whole last level
+     * (MQTT 5.0, section 4.7.1).
+     */
     private static void checkFilter(ResourceType type, String filter) {
         if (type != ResourceType.TOPIC) {
             throw new IllegalArgumentException(
-                    "pattern type FILTER is not allowed for " + type + "; allowed: for TOPIC");
+                    "pattern type FILTER is not allowed for "
+                            + type
+                            + "; it is allowed only for TOPIC");
         }
         String[] levels = filter.split("/", -1);
         for (int i = 0; i < levels.length; i++) {
@@ -111,9 +118,10 @@ public record AccessRule(
     }
 
     /**
-     * What a pattern of {@link PatternType#REGEX} says to a client.
+     * Compiles a {@link PatternType#REGEX} pattern for one client, replacing {@link #CLIENT_ID}
+     * with the client's id.
      *
-     * @param id {@link #CLIENT_ID} itself if it has none
+     * @param id the client's id, or {@link #CLIENT_ID} itself if the client has none
      */
     public static Pattern regex(String pattern, String id) {
         return RegularExpressions.compile(pattern.replace(CLIENT_ID, Pattern.quote(id)));
@@ -128,26 +136,28 @@ public record AccessRule(
         }
     }
 
-    /** What a rule says of the requests that it matches; deny wins. */
+    /** The effect of a rule on the requests that it matches. Deny takes precedence over allow. */
     public enum Effect {
         ALLOW,
         DENY
     }
 
-    /** How a rule's pattern is read. */
+    /** Determines how a rule's pattern is interpreted. */
     public enum PatternType {
         LITERAL,
         PREFIX,
         FILTER,
         /**
-         * As {@link RegularExpressions} has it, found anywhere in the name unless it says where; an
-         * empty one matches nothing. May have {@link #CLIENT_ID} in it.
+         * A regular expression in the syntax of {@link RegularExpressions}, which may contain
+         * {@link #CLIENT_ID}. It matches anywhere in the name unless it is anchored. An empty
+         * expression matches nothing.
          */
         REGEX;
 
         /**
-         * How a pattern is read of which nobody says how: a topic's with {@code +} or {@code #},
-         * which no topic has in its name, as a filter.
+         * Returns the type of a pattern for which no type was specified. A topic pattern that
+         * contains {@code +} or {@code #} is a filter, because topic names cannot contain these
+         * characters. Any other pattern is a literal.
          */
         public static PatternType of(ResourceType resource, String pattern) {
             boolean wildcards = pattern.indexOf('+') >= 0 || pattern.indexOf('#') >= 0;

@@ -3,13 +3,14 @@
 package io.mortise.spi.security;
 
 /**
- * Who was let in, and for how long.
+ * The result of a successful authentication: the principal, and how long the authentication is
+ * valid.
  *
- * @param lifeMillis from now; the protocol ends the connection then, unless the client has shown a
- *     newer credential. {@link #UNLIMITED} for one that does not run out
+ * @param lifeMillis the validity from now, or {@link #UNLIMITED} if it does not expire. When it
+ *     ends, the protocol closes the connection unless the client has presented a newer credential
  */
 public record Admission(Principal principal, long lifeMillis) {
-    /** As long as the connection lasts. */
+    /** The validity of an admission that lasts as long as the connection. */
     public static final long UNLIMITED = Long.MAX_VALUE;
 
     public Admission {
@@ -18,7 +19,7 @@ public record Admission(Principal principal, long lifeMillis) {
         }
     }
 
-    /** Whether it ends by itself. */
+    /** Returns true if the admission expires. */
     public boolean runsOut() {
         return lifeMillis != UNLIMITED;
     }

@@ -8,48 +8,53 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * One link of the chain. Called with a bounded queue before it, and may block: on a thread that may
- * keep a processor busy, or, where {@link #isExpensive} says that it will not, on a virtual one.
+ * One link in the broker's authentication chain. Requests reach it through a bounded queue, and it
+ * may block. It is called on a thread for CPU-intensive work, or on a virtual thread if {@link
+ * #isExpensive} returns false.
  */
 @ConsumerType
 public interface Authenticator extends AutoCloseable {
     /**
-     * Judges credentials. An exception denies.
+     * Checks credentials. If this method throws an exception, the client is denied.
      *
-     * @return who it is, a refusal, or {@link Verdict#ABSTAIN} to leave it to the next link
+     * @return a verdict that accepts or denies the client, or {@link Verdict#ABSTAIN} to leave the
+     *     decision to the next authenticator
      */
     Verdict authenticate(Credentials credentials);
 
     /**
-     * Whether judging these keeps a processor busy for a millisecond or more, as a slow hash does;
-     * waiting for I/O does not. Then {@link #authenticate} is called on one of few threads that
-     * leave the processor to others, when its turn has come; otherwise at once. Quick itself.
+     * Returns true if checking these credentials takes a millisecond or more of CPU time, as a slow
+     * hash does. Waiting for I/O does not count. This method itself must be fast.
+     *
+     * <p>If it returns true, the call to {@link #authenticate} is queued for one of a few
+     * low-priority threads. Otherwise the call is made immediately.
      */
     default boolean isExpensive(Credentials credentials) {
         return true;
     }
 
     /**
-     * Turns a password into the credential that is stored, or null if this authenticator stores
-     * none.
+     * Encodes a password as the credential to be stored, or returns null if this authenticator
+     * stores no passwords.
      *
-     * @param password borrowed
+     * @param password borrowed for the duration of the call
      */
     default @Nullable String encode(byte[] password) {
         return null;
     }
 
     /**
-     * Makes a secret that nobody can guess, of 128 random bits or more, so that judging it needs no
-     * slow hash. Null if this authenticator makes none.
+     * Generates a secret with at least 128 random bits, which cannot be guessed and so can be
+     * verified without a slow hash. Returns null if this authenticator does not generate secrets.
      */
     default @Nullable GeneratedSecret generate() {
         return null;
     }
 
     /**
-     * Whether it judges whatever name it is shown, or takes long to: then it is asked only when no
-     * other knows the credentials.
+     * Returns true if this authenticator gives a verdict on every user name, or is slow to give
+     * one. It is then placed at the end of the chain, and is called only if the other
+     * authenticators abstain.
      */
     default boolean judgesEveryone() {
         return false;
@@ -59,10 +64,11 @@ public interface Authenticator extends AutoCloseable {
     void close();
 
     /**
-     * A secret of the authenticator's own making.
+     * A secret that an authenticator has generated.
      *
-     * @param secret for the client: printable, shown once and not kept
-     * @param credential what is stored of it; never that of a password which somebody chose
+     * @param secret the printable secret for the client, which is shown once and not stored
+     * @param credential the form in which the secret is stored. It is never the credential of a
+     *     password that a user chose
      */
     record GeneratedSecret(String secret, String credential) {
         @Override
@@ -72,33 +78,38 @@ public interface Authenticator extends AutoCloseable {
     }
 
     /**
-     * What an authenticator says: exactly one of the two is not null, or neither to abstain.
+     * The decision of an authenticator. Exactly one component is non-null, or both are null if the
+     * authenticator abstains.
      *
-     * @param admission who it is
-     * @param refusal why not
+     * @param admission the authenticated principal and its validity, if the client is accepted
+     * @param refusal the reason, if the client is denied
      */
     record Verdict(@Nullable Admission admission, @Nullable Refusal refusal) {
-        /** Not mine to judge. */
+        /** The verdict that leaves the decision to the next authenticator. */
         public static final Verdict ABSTAIN = new Verdict(null, null);
 
         /**
-         * It is {@code principal}; who shows the same again within minutes may not be asked about.
+         * Accepts the client as {@code principal}. The kernel may cache this verdict for a few
+         * minutes, and accept the same credentials without calling the authenticator again.
          */
         public static Verdict accept(Principal principal) {
             return accept(principal, Admission.UNLIMITED);
         }
 
-        /** It is {@code principal}, for so long; asked about each time. */
+        /**
+         * Accepts the client as {@code principal} for a limited time. The kernel does not cache
+         * this verdict.
+         */
         public static Verdict accept(Principal principal, long lifeMillis) {
             return new Verdict(new Admission(principal, lifeMillis), null);
         }
 
-        /** Denied, whatever other links say. */
+        /** Denies the client, regardless of the other authenticators. */
         public static Verdict deny(Refusal refusal) {
             return new Verdict(null, refusal);
         }
 
-        /** Who it is, or null. */
+        /** Returns the authenticated principal, or null if the client was not accepted. */
         public @Nullable Principal principal() {
             return admission == null ? null : admission.principal();
         }

@@ -6,15 +6,16 @@ import io.mortise.spi.plugin.PluginContext;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** What an authenticator is given. */
+/** The services that the kernel provides to an authenticator. */
 @ProviderType
 public interface AuthenticatorContext extends PluginContext {
-    /** The users in the broker's metadata. */
+    /** Returns the users in the broker's metadata. */
     UserStore users();
 
     /**
-     * Whether clients without credentials are let in, and with them those that show a name which no
-     * authenticator knows: then nobody need hide, by a slow answer, which names exist.
+     * Returns true if the broker admits clients without credentials, and therefore also clients
+     * whose user name no authenticator knows. In that case, an authenticator need not delay its
+     * verdict to conceal which user names exist.
      */
     default boolean anonymous() {
         return false;

@@ -4,9 +4,11 @@ package io.mortise.spi.security;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** What an auth plugin offers; found by {@link java.util.ServiceLoader}. */
+/**
+ * The entry point of an authentication plugin, discovered through {@link java.util.ServiceLoader}.
+ */
 @ConsumerType
 public interface AuthenticatorProvider {
-    /** Opens it; may block. */
+    /** Opens the authenticator. This method may block. */
     Authenticator open(AuthenticatorContext context) throws Exception;
 }

@@ -5,8 +5,9 @@ package io.mortise.spi.security;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * An authenticator of tokens that name their user: it judges {@link Credentials} whose password is
- * the token and whose user name may be null. While one is started, protocols offer OAUTHBEARER.
+ * An authenticator for bearer tokens that identify their user. It checks {@link Credentials} whose
+ * password is the token and whose user name may be null. Protocols offer OAUTHBEARER while such an
+ * authenticator is running.
  */
 @ConsumerType
 public interface BearerAuthenticator extends Authenticator {}

@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetSocketAddress;
 
 /**
- * What a client showed. Never logged.
+ * The credentials that a client presented. They must never be logged.
  *
- * @param username null if none was sent
- * @param password null if none was sent; the authenticator must not keep it
- * @param clientId the protocol's client identifier, or empty
- * @param protocol e.g. {@code mqtt}
- * @param remote the peer
+ * @param username the user name, or null if none was sent
+ * @param password the password, or null if none was sent. The authenticator must not keep it
+ * @param clientId the protocol's client identifier, or an empty string
+ * @param protocol the protocol name, such as {@code mqtt}
+ * @param remote the peer's address
  */
-@SuppressWarnings("ArrayRecordComponent") // handed through once, never compared
+@SuppressWarnings("ArrayRecordComponent") // passed through once, never compared
 public record Credentials(
         @Nullable String username,
         byte @Nullable [] password,

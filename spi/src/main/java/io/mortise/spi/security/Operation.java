@@ -3,8 +3,8 @@
 package io.mortise.spi.security;
 
 /**
- * What one may do: a superset of Kafka's operations, with AMQP's configure. May grow in a minor
- * version.
+ * An operation that access rules can allow or deny. The constants are a superset of Kafka's
+ * operations and include AMQP's configure permission. A minor version may add constants.
  */
 public enum Operation {
     READ,
@@ -18,6 +18,6 @@ public enum Operation {
     ALTER_CONFIGS,
     IDEMPOTENT_WRITE,
     CONFIGURE,
-    /** Every operation; in rules only. */
+    /** Matches every operation. It is valid only in rules. */
     ALL
 }

@@ -5,11 +5,14 @@ package io.mortise.spi.security;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * An authenticator of the users in the metadata. While one is started, they may also log in by a
- * proof that they know their secret: {@link Security#scram}, {@link Security#verify}.
+ * An authenticator for the users in the metadata. While one is running, these users can also log in
+ * by proving that they know their secret. See {@link Security#scram} and {@link Security#verify}.
  */
 @ConsumerType
 public interface ProofAuthenticator extends Authenticator {
-    /** Of the SCRAM keys that it makes; a client with a name that nobody has is told the same. */
+    /**
+     * Returns the iteration count of the SCRAM keys that this authenticator creates. The same count
+     * is sent to a client whose user name does not exist.
+     */
     int scramIterations();
 }

@@ -8,11 +8,12 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Regular expressions of users: {@link Pattern}'s, and besides the classes of POSIX within
- * brackets, {@code [[:alnum:]_]}, which are ASCII's.
+ * Compiles regular expressions that users supply. The syntax is that of {@link Pattern}, extended
+ * by POSIX character classes within brackets, as in {@code [[:alnum:]_]}. These classes match only
+ * ASCII characters.
  */
 public final class RegularExpressions {
-    /** What is taken as it stands, a POSIX class, or a bracket. */
+    /** Matches quoted or escaped text, a POSIX class, or a bracket. */
     private static final Pattern TOKEN =
             Pattern.compile(
                     "\\\\Q.*?(?:\\\\E|$)|\\\\.|\\[:(\\^?)([a-z]+):]|\\[\\^?]?|]", Pattern.DOTALL);
@@ -37,9 +38,9 @@ public final class RegularExpressions {
     private RegularExpressions() {}
 
     /**
-     * Makes a pattern.
+     * Compiles a regular expression.
      *
-     * @throws PatternSyntaxException it is none
+     * @throws PatternSyntaxException if the expression is invalid
      */
     public static Pattern compile(String regex) {
         return Pattern.compile(regex.contains("[:") ? withoutPosix(regex) : regex);

@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.security;
 
-/** What it is done to. May grow in a minor version. */
+/** The type of resource to which an operation applies. A minor version may add constants. */
 public enum ResourceType {
-    /** A topic by name, or an address below it: {@code factory}, {@code factory/line1/temp}. */
+    /**
+     * A topic, such as {@code factory}, or an address within a topic, such as {@code
+     * factory/line1/temp}.
+     */
     TOPIC,
     GROUP,
     TRANSACTION,

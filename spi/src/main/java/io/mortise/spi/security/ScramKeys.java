@@ -17,8 +17,9 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * What a server keeps of a password for one SCRAM mechanism (RFC 5802, section 3). They verify a
- * proof or a password, and are not enough to make either. Immutable; arrays are copied.
+ * The keys that a server stores for one password and one SCRAM mechanism (RFC 5802, section 3).
+ * They are sufficient to verify a proof or a password, but not to produce either. Instances are
+ * immutable, and arrays are copied.
  */
 public final class ScramKeys {
     private static final byte[] CLIENT_KEY = "Client Key".getBytes(StandardCharsets.US_ASCII);
@@ -51,17 +52,19 @@ public final class ScramKeys {
     private static void checkLength(ScramMechanism mechanism, String what, byte[] key) {
         if (key.length != mechanism.keyBytes()) {
             throw new IllegalArgumentException(
-                    "a %s of %s has %d bytes, not %d"
+                    "the %s for %s must have %d bytes, not %d"
                             .formatted(
                                     what, mechanism.saslName(), mechanism.keyBytes(), key.length));
         }
     }
 
     /**
-     * The keys of a password. Slow on purpose: on no event loop.
+     * Derives the keys from a password. This is deliberately slow and must not be called on an
+     * event loop.
      *
-     * @param password UTF-8, taken as it is: Kafka's clients apply no SASLprep either
-     * @throws IllegalArgumentException no salt, or no iteration
+     * @param password the password as UTF-8. SASLprep is not applied, because Kafka's clients do
+     *     not apply it either
+     * @throws IllegalArgumentException if the salt is empty or the iteration count is less than 1
      */
     public static ScramKeys ofPassword(
             ScramMechanism mechanism, int iterations, byte[] salt, byte[] password) {
@@ -70,9 +73,10 @@ public final class ScramKeys {
     }
 
     /**
-     * The keys of a password that somebody else has hashed.
+     * Derives the keys from a password that has already been salted and hashed.
      *
-     * @throws IllegalArgumentException no salt, no iteration, or a hash of the wrong length
+     * @throws IllegalArgumentException if the salt is empty, the iteration count is less than 1, or
+     *     the hash has the wrong length
      */
     public static ScramKeys ofSaltedPassword(
             ScramMechanism mechanism, int iterations, byte[] salt, byte[] saltedPassword) {
@@ -85,7 +89,7 @@ public final class ScramKeys {
                 mechanism.hmac(saltedPassword, SERVER_KEY));
     }
 
-    /** The RFC's Hi() is PBKDF2 with one block of output. */
+    /** Computes the function Hi() of RFC 5802, which is PBKDF2 with one block of output. */
     private static byte[] salted(
             ScramMechanism mechanism, int iterations, byte[] salt, byte[] password) {
         CharBuffer characters = StandardCharsets.UTF_8.decode(ByteBuffer.wrap(password));
@@ -96,7 +100,7 @@ public final class ScramKeys {
         try {
             return SecretKeyFactory.getInstance(algorithm).generateSecret(key).getEncoded();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + algorithm, e);
+            throw new IllegalStateException("the JDK does not provide " + algorithm, e);
         } finally {
             key.clearPassword();
             Arrays.fill(secret, '\0');
@@ -104,9 +108,11 @@ public final class ScramKeys {
     }
 
     /**
-     * Reads what {@link #text} writes; null if it begins with no mechanism's name.
+     * Parses the result of {@link #text}. Returns null if the text does not begin with the name of
+     * a mechanism.
      *
-     * @throws IllegalArgumentException it does, and is malformed
+     * @throws IllegalArgumentException if the text begins with the name of a mechanism but is
+     *     malformed
      */
     static @Nullable ScramKeys parse(String text) {
         String[] fields = text.split("\\$", -1);
@@ -155,18 +161,27 @@ public final class ScramKeys {
         return salt.clone();
     }
 
-    /** Whether both have one salt, as the keys have that the broker makes of one password. */
+    /**
+     * Returns true if both sets of keys have the same salt, as do the keys that the broker derives
+     * from one password.
+     */
     public boolean sharesSaltWith(ScramKeys other) {
         return Arrays.equals(salt, other.salt);
     }
 
-    /** Whether they are that password's. Slow on purpose: on no event loop. */
+    /**
+     * Returns true if these keys were derived from the given password. This is deliberately slow
+     * and must not be called on an event loop.
+     */
     public boolean matchesPassword(byte[] password) {
         return MessageDigest.isEqual(
                 storedKey, ofPassword(mechanism, iterations, salt, password).storedKey);
     }
 
-    /** Whether who made that ClientProof of that AuthMessage knows the password. Quick. */
+    /**
+     * Returns true if the ClientProof for the given AuthMessage shows that the client knows the
+     * password. This check is fast.
+     */
     public boolean matchesProof(byte[] authMessage, byte[] proof) {
         byte[] clientKey = mechanism.hmac(storedKey, authMessage);
         if (proof.length != clientKey.length) {
@@ -178,7 +193,10 @@ public final class ScramKeys {
         return MessageDigest.isEqual(storedKey, mechanism.hash(clientKey));
     }
 
-    /** Shows a client that the server has these keys; only for one whose proof was right. */
+    /**
+     * Returns the ServerSignature, which proves to a client that the server has these keys. Send it
+     * only to a client whose proof was valid.
+     */
     public byte[] serverSignature(byte[] authMessage) {
         return mechanism.hmac(serverKey, authMessage);
     }

@@ -7,8 +7,9 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.concurrent.Executor;
 
 /**
- * The secret side of one SCRAM exchange (RFC 5802); messages and nonces are the protocol's. For a
- * name without keys, salt and iterations are made up and no proof is right. One thread.
+ * The part of one SCRAM exchange (RFC 5802) that needs the stored keys. The protocol plugin handles
+ * the messages and nonces. For a user name without keys, the salt and iteration count are
+ * fabricated and every proof is refused. An instance must be used by a single thread.
  */
 @ProviderType
 public interface ScramLogin {
@@ -17,8 +18,9 @@ public interface ScramLogin {
     int iterations();
 
     /**
-     * Judges the ClientProof of an AuthMessage. Told as {@link Security#authenticate} tells, and
-     * never as an anonymous client: that one would ask for a signature that nobody can make.
+     * Verifies the ClientProof for an AuthMessage. The callback is called as for {@link
+     * Security#authenticate}, except that the client is never admitted as anonymous, because it
+     * would expect a ServerSignature that the broker cannot compute.
      */
     void verify(
             byte[] authMessage,
@@ -27,9 +29,9 @@ public interface ScramLogin {
             Security.AuthenticationCallback callback);
 
     /**
-     * The ServerSignature for the client's proof.
+     * Returns the ServerSignature for the client's proof.
      *
-     * @throws IllegalStateException no proof was accepted
+     * @throws IllegalStateException if no proof has been accepted
      */
     byte[] serverSignature();
 }

@@ -8,7 +8,10 @@ import java.security.MessageDigest;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The hash functions of SCRAM (RFC 5802, RFC 7677). May grow in a minor version. */
+/**
+ * The SCRAM mechanisms, which differ in their hash function (RFC 5802, RFC 7677). A minor version
+ * may add constants.
+ */
 public enum ScramMechanism {
     SHA_256(256),
     SHA_512(512);
@@ -19,17 +22,17 @@ public enum ScramMechanism {
         this.bits = bits;
     }
 
-    /** As SASL names it: {@code SCRAM-SHA-256}. */
+    /** Returns the SASL name of the mechanism, such as {@code SCRAM-SHA-256}. */
     public String saslName() {
         return "SCRAM-SHA-" + bits;
     }
 
-    /** Length of a salted password, a key, a proof and a signature. */
+    /** Returns the length in bytes of a salted password, a key, a proof and a signature. */
     public int keyBytes() {
         return bits / Byte.SIZE;
     }
 
-    /** The JDK's name of its HMAC. */
+    /** Returns the JDK's name for the mechanism's HMAC algorithm. */
     String hmacName() {
         return "HmacSHA" + bits;
     }
@@ -40,7 +43,7 @@ public enum ScramMechanism {
             mac.init(new SecretKeySpec(key, hmacName()));
             return mac.doFinal(message);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + hmacName(), e);
+            throw new IllegalStateException("the JDK does not provide " + hmacName(), e);
         }
     }
 
@@ -48,7 +51,7 @@ public enum ScramMechanism {
         try {
             return MessageDigest.getInstance("SHA-" + bits).digest(message);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has SHA-" + bits, e);
+            throw new IllegalStateException("the JDK does not provide SHA-" + bits, e);
         }
     }
 }

@@ -13,23 +13,30 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
-/** The kernel's security chain, for protocol plugins. Any thread. */
+/**
+ * The kernel's authentication and authorization services for protocol plugins. Methods may be
+ * called from any thread.
+ */
 @ProviderType
 public interface Security {
     /**
-     * Authenticates; hashing and I/O happen off the caller's thread. What the callback is told
-     * holds as it is told: a user who is revoked meanwhile is judged anew. Where clients without
-     * credentials are let in, one that shows a name which nobody has is let in likewise, as {@link
-     * Principal#ANONYMOUS}. A refusal may take some seconds after many others from one address.
+     * Authenticates a client. Hashing and I/O do not run on the caller's thread.
      *
-     * @param executor where the callback runs, usually the connection's event loop
+     * <p>The result is current when the callback receives it: if the user is revoked in the
+     * meantime, the credentials are checked again. If the broker admits clients without
+     * credentials, it also admits a client with an unknown user name, as {@link
+     * Principal#ANONYMOUS}. After many refusals for one address, further refusals may be delayed by
+     * a few seconds.
+     *
+     * @param executor runs the callback; usually the connection's event loop
      */
     void authenticate(Credentials credentials, Executor executor, AuthenticationCallback callback);
 
     /**
-     * The same for a client that may leave meanwhile: no work is done for one that is gone.
+     * Authenticates a client like the overload without {@code gone}, but skips the work if the
+     * client has disconnected in the meantime.
      *
-     * @param gone asked on any thread
+     * @param gone returns true if the client has disconnected. It may be called from any thread
      */
     default void authenticate(
             Credentials credentials,
@@ -40,42 +47,43 @@ public interface Security {
     }
 
     /**
-     * Finds the user of a name that needs no further proof: a certificate has shown it, which the
-     * listener believes. Told as {@link #authenticate} tells.
+     * Authenticates a user by name alone, because the name comes from a client certificate that the
+     * listener trusts. The callback is called as for {@link #authenticate}.
      */
     default void identify(String name, Executor executor, AuthenticationCallback callback) {
         Refusal refusal = new Refusal(Reason.UNSUPPORTED, "this broker has no users");
         executor.execute(() -> callback.completed(null, refusal));
     }
 
-    /** Whether a {@link BearerAuthenticator} is started. */
+    /** Returns true if a {@link BearerAuthenticator} is running. */
     default boolean acceptsTokens() {
         return false;
     }
 
-    /** Whether a {@link ProofAuthenticator} is started. */
+    /** Returns true if a {@link ProofAuthenticator} is running. */
     default boolean acceptsProofs() {
         return false;
     }
 
     /**
-     * Begins a login by SCRAM. Does not block.
+     * Begins a SCRAM login. Does not block.
      *
-     * @param claimed with the user's name and no password
-     * @return null unless it {@link #acceptsProofs}
+     * @param claimed credentials with the user name and no password
+     * @return the login, or null if {@link #acceptsProofs} is false
      */
     default @Nullable ScramLogin scram(Credentials claimed, ScramMechanism mechanism) {
         return null;
     }
 
     /**
-     * Logs in a client that has signed a request with its user's {@linkplain
-     * StoredCredential#signingSecret signing secret}. Told as {@link #authenticate} tells, which
-     * includes what becomes of a name that nobody has. Further requests of the connection need only
-     * {@link #signingKey}.
+     * Authenticates a client that has signed a request with its user's {@linkplain
+     * StoredCredential#signingSecret signing secret}. The callback is called as for {@link
+     * #authenticate}, and unknown user names are treated in the same way. Further requests on the
+     * connection only need to be checked with {@link #signingKey}.
      *
-     * @param claimed with the user's name and no password
-     * @param signature HMAC-SHA1 under the secret's UTF-8; as {@code signed} lent until completion
+     * @param claimed credentials with the user name and no password
+     * @param signature the HMAC-SHA1 of {@code signed}, keyed with the UTF-8 bytes of the secret.
+     *     Both arrays are lent until the callback is called
      */
     default void verify(
             Credentials claimed,
@@ -83,86 +91,98 @@ public interface Security {
             byte[] signed,
             Executor executor,
             AuthenticationCallback callback) {
-        Refusal refusal = new Refusal(Reason.UNSUPPORTED, "this broker has no signing secrets");
+        Refusal refusal =
+                new Refusal(Reason.UNSUPPORTED, "this broker does not support signing secrets");
         executor.execute(() -> callback.completed(null, refusal));
     }
 
-    /** The key of a user whom {@link #verify} has let in; that of any other verifies nothing. */
+    /**
+     * Returns the signing key of a user that {@link #verify} has authenticated. For any other
+     * principal, the key verifies no signature.
+     */
     default SigningKey signingKey(Principal principal) {
         return (_, _) -> false;
     }
 
     /**
-     * Whether the rules let {@code principal} do it, from this node's image, without blocking. Deny
-     * wins; without a matching rule the answer is no, but yes while there are no users and no rules
-     * at all.
+     * Returns true if the access rules allow {@code principal} to perform the operation. This reads
+     * the node's image of the metadata and does not block.
      *
-     * @param name of the resource; for an address below a topic its whole text with {@code /}
-     *     between segments
+     * <p>Deny rules take precedence. A request that matches no rule is denied, except that
+     * everything is allowed while the broker has neither users nor rules.
+     *
+     * @param name the name of the resource. For an address within a topic, this is the whole
+     *     address with {@code /} between the segments
      */
     boolean allowed(
             Principal principal, String host, Operation operation, ResourceType type, String name);
 
     /**
-     * The same for a client with an id, which rules may speak of ({@link AccessRule#CLIENT_ID}).
+     * Returns true if the access rules allow the operation for a client that has an id, to which
+     * rules can refer with {@link AccessRule#CLIENT_ID}.
      */
     default boolean allowed(Client client, Operation operation, ResourceType type, String name) {
         return allowed(client.principal(), client.host(), operation, type, name);
     }
 
     /**
-     * Tells the operator that a client was refused what it asked for: the log names each client
-     * once a minute.
+     * Logs for the operator that a client's request was denied. Each client is logged at most once
+     * per minute.
      */
     default void refused(
             Principal principal, String host, Operation operation, ResourceType type, String name) {
-        // A broker without a log has nobody to tell.
+        // By default, denials are not logged.
     }
 
-    /** Whether a rule speaks of ids: what a client may do says nothing of others then. */
+    /**
+     * Returns true if any rule refers to client ids. In that case, an authorization result for one
+     * client does not apply to other clients.
+     */
     default boolean knowsIds() {
         return false;
     }
 
-    /** Who asks. */
+    /** A client whose request is being authorized. */
     interface Client {
         Principal principal();
 
-        /** The peer's address. */
+        /** Returns the peer's address. */
         String host();
 
-        /** Its id, unique in its tenant. */
+        /** Returns the client id, which is unique within the tenant. */
         String id();
     }
 
     /**
-     * Goes up whenever an answer of {@link #allowed} may have changed. An answer that was got after
-     * the version was read holds for as long as the version stays the same. One volatile read.
+     * Returns a version that increases whenever a result of {@link #allowed} may have changed. A
+     * result that was obtained after reading the version is valid as long as the version is
+     * unchanged. This costs one volatile read.
      */
     long version();
 
     /**
-     * Tells {@code listener} of users that follow who were removed or got another credential:
-     * connections that act for them are to be ended. A connection whose authentication has not
-     * completed needs no ending.
+     * Registers a listener for users who, from now on, are removed or have their credential
+     * changed. The protocol must close the connections of these users. It need not close a
+     * connection whose authentication has not completed.
      */
     Registration onRevoked(RevocationListener listener);
 
-    /** Hears of users who must show again who they are. */
+    /** A listener for users who must authenticate again. */
     @FunctionalInterface
     interface RevocationListener {
         /**
-         * Told on the metadata thread; must not block.
+         * Called on the metadata thread when users are revoked. Must not block.
          *
-         * @param principals as {@link #authenticate} gave them; not empty
+         * @param principals the revoked principals, as {@link #authenticate} reported them; never
+         *     empty
          */
         void revoked(Set<Principal> principals);
     }
 
-    /** Told once. */
+    /** A callback for the result of an authentication. */
     @FunctionalInterface
     interface AuthenticationCallback {
-        /** Exactly one of the two is not null. */
+        /** Called once with the result. Exactly one of the arguments is non-null. */
         void completed(@Nullable Admission admission, @Nullable Refusal refusal);
     }
 }

@@ -7,17 +7,18 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.nio.ByteBuffer;
 
 /**
- * A user's signing secret, which it does not show: for protocols in which every request is signed.
- * Keep one for each connection. One thread.
+ * Verifies signatures with a user's signing secret without exposing the secret, for protocols in
+ * which every request is signed. Keep one instance per connection, and use it from a single thread.
  */
 @ProviderType
 public interface SigningKey {
     /**
-     * Whether {@code signature} is the HMAC-SHA1 of the bytes under the secret that the user has
-     * now. Does not block, and neither counts nor logs: where it says no, {@link Security#verify}
-     * makes the refusal.
+     * Returns true if {@code signature} is the HMAC-SHA1 of the bytes, keyed with the user's
+     * current secret. This method does not block, and neither counts nor logs failures. If it
+     * returns false, call {@link Security#verify} to obtain the refusal.
      *
-     * @param signed borrowed; one after the other, each from position to limit, which stay
+     * @param signed borrowed: the buffers in order, each from its position to its limit. Positions
+     *     and limits are not changed
      */
     boolean verifies(byte[] signature, ByteBuffer... signed);
 }

@@ -12,16 +12,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The parts of {@link UserStore.StoredUser#credential}. Its text is those that there are, in this
- * order, with a space between them.
+ * The parsed form of {@link UserStore.StoredUser#credential}. The text form consists of the parts
+ * that are present, in the order of the components and separated by spaces.
  *
- * @param hash an authenticator's own encoding of the password; empty if there is none
- * @param scram at most one for each mechanism
- * @param signingSecret what the user's clients sign requests with; never the password. The broker
- *     needs the secret itself, so it must be left out of whatever is shown or exported
+ * @param hash the password in an authenticator's own encoding, or an empty string if there is none
+ * @param scram the SCRAM keys, at most one set per mechanism
+ * @param signingSecret the secret with which the user's clients sign requests, or null. It is never
+ *     the password. The broker stores the secret itself rather than a hash, so it must be omitted
+ *     from everything that is shown or exported
  */
 public record StoredCredential(String hash, List<ScramKeys> scram, @Nullable String signingSecret) {
-    /** Nobody can log in with it. */
+    /** A credential with which no login is possible. */
     public static final StoredCredential NONE = new StoredCredential("", List.of(), null);
 
     private static final String SIGNING = "signing-secret$";
@@ -30,18 +31,19 @@ public record StoredCredential(String hash, List<ScramKeys> scram, @Nullable Str
     public StoredCredential {
         scram = scram.stream().sorted(Comparator.comparing(ScramKeys::mechanism)).toList();
         if (scram.stream().map(ScramKeys::mechanism).distinct().count() < scram.size()) {
-            throw new IllegalArgumentException("there are two sets of keys for one mechanism");
+            throw new IllegalArgumentException(
+                    "a credential must not have two sets of SCRAM keys for one mechanism");
         }
         if (signingSecret != null
                 && (signingSecret.isEmpty() || signingSecret.length() > MAX_SECRET_LENGTH)) {
             throw new IllegalArgumentException(
-                    "a signing secret has 1 to " + MAX_SECRET_LENGTH + " characters");
+                    "a signing secret must have 1 to " + MAX_SECRET_LENGTH + " characters");
         }
     }
 
     /**
-     * Takes a credential apart. Any text is one: what is not known or is malformed is the hash,
-     * spaces included, and its authenticator's to judge.
+     * Parses a credential. Any text is accepted: unknown or malformed parts, including their
+     * spaces, become the hash, which its authenticator validates.
      */
     public static StoredCredential parse(String text) {
         StoredCredential parsed = new StoredCredential(text, List.of(), null);
@@ -54,7 +56,10 @@ public record StoredCredential(String hash, List<ScramKeys> scram, @Nullable Str
         }
     }
 
-    /** With the end of the hash taken as keys or a signing secret; null if it is neither. */
+    /**
+     * Returns a copy in which the last word of the hash is parsed as SCRAM keys or a signing
+     * secret, or null if it is neither.
+     */
     private @Nullable StoredCredential withLastPartOfHash() {
         int space = hash.lastIndexOf(' ');
         String rest = hash.substring(0, Math.max(0, space));
@@ -77,7 +82,7 @@ public record StoredCredential(String hash, List<ScramKeys> scram, @Nullable Str
         }
     }
 
-    /** What {@link #parse} reads. */
+    /** Returns the text form, which {@link #parse} reads. */
     public String text() {
         List<String> parts = new ArrayList<>();
         if (!hash.isEmpty()) {
@@ -91,26 +96,32 @@ public record StoredCredential(String hash, List<ScramKeys> scram, @Nullable Str
         return String.join(" ", parts);
     }
 
-    /** The keys for a mechanism, or null. */
+    /** Returns the keys for a mechanism, or null if there are none. */
     public @Nullable ScramKeys keys(ScramMechanism mechanism) {
         return scram.stream().filter(it -> it.mechanism() == mechanism).findFirst().orElse(null);
     }
 
     /**
-     * The same password with another signing secret.
+     * Returns a copy with the same password and a different signing secret.
      *
-     * @param secret null for none
+     * @param secret the new secret, or null for none
      */
     public StoredCredential withSigningSecret(@Nullable String secret) {
         return new StoredCredential(hash, scram, secret);
     }
 
-    /** With the password of {@code newer}; the signing secret stays unless that brings one. */
+    /**
+     * Returns a credential with the password of {@code newer}. It keeps this credential's signing
+     * secret unless {@code newer} has one.
+     */
     public StoredCredential withPasswordOf(StoredCredential newer) {
         return newer.signingSecret == null ? newer.withSigningSecret(signingSecret) : newer;
     }
 
-    /** Whether every part of {@code earlier} is still here: who logged in by it still could. */
+    /**
+     * Returns true if this credential contains every part of {@code earlier}, so that any login
+     * with the earlier credential would still succeed.
+     */
     public boolean keepsAllOf(StoredCredential earlier) {
         return (earlier.hash.isEmpty() || earlier.hash.equals(hash))
                 && scram.containsAll(earlier.scram)

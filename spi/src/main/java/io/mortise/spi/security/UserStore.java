@@ -14,33 +14,37 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * Users as committed in the metadata; reads are from this node's image and never block. Any thread.
+ * The users that are committed in the metadata. Reads use this node's image of the metadata and
+ * never block. Methods may be called from any thread.
  */
 @ProviderType
 public interface UserStore {
-    /** The stored user, or null. */
+    /** Returns the stored user, or null if there is none. */
     @Nullable StoredUser find(TenantId tenant, String name);
 
     /**
-     * Whether there is any user at all: without users, loopback listeners accept anonymous clients.
+     * Returns true if there are no users at all. Without users, loopback listeners accept anonymous
+     * clients.
      */
     boolean isEmpty();
 
-    /** All users of a tenant. */
+    /** Returns all users of a tenant. */
     Collection<StoredUser> all(TenantId tenant);
 
-    /** Adds or replaces a user; completes when committed. */
+    /** Adds or replaces a user. The stage completes when the change is committed. */
     CompletionStage<Void> put(StoredUser user);
 
     /**
-     * Adds, changes or removes a user by what it is now; completes when committed.
+     * Adds, changes or removes a user based on the user's current credential. The stage completes
+     * when the change is committed.
      *
-     * @param change from the credential to the new one, null standing for no user. Called on the
-     *     metadata thread, maybe again; a {@link io.mortise.spi.RefusedException} fails the stage
+     * @param change maps the current credential to the new one, where null means that the user does
+     *     not exist. It is called on the metadata thread, possibly more than once. If it throws a
+     *     {@link io.mortise.spi.RefusedException}, the stage fails
      */
     default CompletionStage<Void> update(
             TenantId tenant, String name, UnaryOperator<@Nullable StoredCredential> change) {
-        // For a store with one writer; the kernel's makes it one step.
+        // This default assumes a single writer. The kernel's implementation is atomic.
         return CompletableFuture.completedFuture(find(tenant, name))
                 .thenCompose(
                         user -> {
@@ -58,23 +62,26 @@ public interface UserStore {
                         });
     }
 
-    /** Removes a user; fails with UNKNOWN_RESOURCE if absent. */
+    /** Removes a user. The stage fails with {@code UNKNOWN_RESOURCE} if the user does not exist. */
     CompletionStage<Void> remove(TenantId tenant, String name);
 
-    /** Told (on the metadata thread; must not block) after a user was put or removed. */
+    /**
+     * Registers a listener that is called after a user was added, replaced or removed. The listener
+     * runs on the metadata thread and must not block.
+     */
     Registration onChange(Listener listener);
 
-    /** Hears of changes. */
+    /** A listener for changes of users. */
     @FunctionalInterface
     interface Listener {
         void changed(TenantId tenant, String name);
     }
 
     /**
-     * A user.
+     * A stored user.
      *
-     * @param credential the authenticator's own encoding, with algorithm, salt and hash, and the
-     *     other parts of a {@link StoredCredential}; never a password
+     * @param credential the password hash in the authenticator's own encoding, with algorithm and
+     *     salt, and the other parts of a {@link StoredCredential}. It is never a plain password
      */
     record StoredUser(TenantId tenant, String name, String credential) {
         @Override

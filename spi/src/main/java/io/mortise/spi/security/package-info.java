@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who you are and what you may: authenticators are plugins, the rule model and its evaluation are
- * the kernel's.
+ * Authentication and authorization. Authenticators are plugins, while the kernel defines and
+ * evaluates the access rules.
  */
 @NullMarked
 @Version("1.1.0")

@@ -7,16 +7,16 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.io.IOException;
 import java.util.List;
 
-/** Optional ability of a {@link StorageEngine}: says whether what it keeps is still as written. */
+/** An optional capability of a {@link StorageEngine}: verifying that the stored data is intact. */
 @ConsumerType
 public interface CheckableStorage {
     /**
-     * Reads back and checks every batch of every log, from the medium where the operating system
-     * does not have it. Any thread, beside everything else; takes as long as reading all bytes
-     * does.
+     * Reads and verifies every batch of every log. Data that the operating system has not cached is
+     * read from the device. This may be called from any thread, concurrently with all other
+     * operations, and takes as long as reading all data.
      *
-     * @return what is wrong, in no order; empty if nothing is
-     * @throws IOException reading was not possible for another reason than wrong bytes
+     * @return the problems found, in no particular order; empty if there are none
+     * @throws IOException if reading failed for a reason other than corrupt data
      */
     List<StorageProblem> check() throws IOException;
 }

@@ -5,8 +5,9 @@ package io.mortise.spi.storage;
 import java.io.IOException;
 
 /**
- * Bytes of a log that fail their check. The message names log, file and offset. A range of a log
- * that fails is refused, never served; what lies on both sides of it is served.
+ * Signals that data in a log failed its integrity check. The message names the log, the file and
+ * the offset. Reads of a corrupt range are always refused, while the records before and after it
+ * remain readable.
  */
 public final class CorruptLogException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -15,17 +16,17 @@ public final class CorruptLogException extends IOException {
     private final long offset;
     private final long nextOffset;
 
-    /** Where no range of offsets can be said. */
+    /** Creates an exception for corruption whose offset range is unknown. */
     public CorruptLogException(String message) {
         this(message, "", -1, -1);
     }
 
     /**
-     * A range that is refused.
+     * Creates an exception for a corrupt range of offsets.
      *
-     * @param file path within the engine's directory
-     * @param offset first offset of the range, at or below the one that was asked for
-     * @param nextOffset first offset behind the range, where a reader may go on
+     * @param file the path of the file within the engine's directory
+     * @param offset the first offset of the range, which is at or below the requested offset
+     * @param nextOffset the first offset after the range, at which a reader can resume
      */
     public CorruptLogException(String message, String file, long offset, long nextOffset) {
         super(message);
@@ -34,17 +35,23 @@ public final class CorruptLogException extends IOException {
         this.nextOffset = nextOffset;
     }
 
-    /** Path within the engine's directory; empty if unknown. */
+    /**
+     * Returns the path of the file within the engine's directory, or an empty string if it is
+     * unknown.
+     */
     public String file() {
         return file;
     }
 
-    /** First offset that is refused; -1 if unknown. */
+    /** Returns the first offset of the corrupt range, or -1 if it is unknown. */
     public long offset() {
         return offset;
     }
 
-    /** Where a reader may go on; -1 if unknown: then the log cannot be read at all. */
+    /**
+     * Returns the offset at which a reader can resume, or -1 if it is unknown. In that case, the
+     * log cannot be read at all.
+     */
     public long nextOffset() {
         return nextOffset;
     }

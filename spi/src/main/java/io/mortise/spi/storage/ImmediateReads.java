@@ -6,18 +6,18 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Optional ability of a {@link LogStorage}: reads that wait for nothing, so that a reader on an
- * event loop needs no other thread for what was read before.
+ * An optional capability of a {@link LogStorage}: non-blocking reads. They let a reader on an event
+ * loop fetch previously read data without switching to another thread.
  */
 @ConsumerType
 public interface ImmediateReads {
     /**
-     * As {@link LogStorage#read}, if it can be answered from memory and without waiting for a lock:
-     * bytes that were checked before and lie in a file are lent as a {@link LogSlice.Region}. Any
-     * thread; never blocks.
+     * Reads like {@link LogStorage#read} if that needs neither I/O nor waiting for a lock. Data in
+     * a file that was verified earlier is lent as a {@link LogSlice.Region}. May be called from any
+     * thread and must never block.
      *
-     * @return a slice that begins at {@code offset} and is not empty, or null: then {@link
-     *     LogStorage#read} says what is there, or why not
+     * @return a non-empty slice that begins at {@code offset}, or null. After null, the caller uses
+     *     {@link LogStorage#read} to obtain the data or the error
      */
     @Nullable LogSlice readIfReady(long offset, long limit, int maxBytes);
 }

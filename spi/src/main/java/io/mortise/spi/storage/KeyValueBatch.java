@@ -9,47 +9,47 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Changes of a {@link KeyValueSpace} that happen together, in the order in which they were added.
- * Keys and values are copied on the way in. One thread.
+ * Changes to a {@link KeyValueSpace} that are applied atomically, in the order in which they were
+ * added. Keys and values are copied when they are added. Not thread-safe.
  */
 public final class KeyValueBatch {
-    /** One change. Its arrays are not to be written to. */
+    /** One change in a batch. Its arrays must not be modified. */
     public sealed interface Change {}
 
-    /** A key gets a value. */
+    /** Sets the value of a key. */
     public record Put(byte[] key, byte[] value) implements Change {}
 
-    /** A key goes, if it is there. */
+    /** Deletes a key if it exists. */
     public record Delete(byte[] key) implements Change {}
 
     /**
-     * All keys of a range go.
+     * Deletes all keys in a range.
      *
-     * @param from included; may be empty
-     * @param to excluded; null for no end
+     * @param from the lower bound, inclusive; may be empty
+     * @param to the upper bound, exclusive, or null for no bound
      */
     public record DeleteRange(byte[] from, byte @Nullable [] to) implements Change {}
 
     private final List<Change> changes = new ArrayList<>();
 
-    /** Gives a key a value, instead of the one that it may have. */
+    /** Adds a change that sets the value of a key, replacing any existing value. */
     public KeyValueBatch put(byte[] key, byte[] value) {
         changes.add(new Put(checked(key), value.clone()));
         return this;
     }
 
-    /** Takes a key away. */
+    /** Adds a change that deletes a key. */
     public KeyValueBatch delete(byte[] key) {
         changes.add(new Delete(checked(key)));
         return this;
     }
 
     /**
-     * Takes all keys of a range away.
+     * Adds a change that deletes all keys in a range.
      *
-     * @param from included; empty for the first of all
-     * @param to excluded; null for no end
-     * @throws IllegalArgumentException {@code to} lies before {@code from}
+     * @param from the lower bound, inclusive, or an empty array to start at the first key
+     * @param to the upper bound, exclusive, or null for no bound
+     * @throws IllegalArgumentException if {@code to} sorts before {@code from}
      */
     public KeyValueBatch deleteRange(byte[] from, byte @Nullable [] to) {
         if (to != null && Arrays.compareUnsigned(from, to) > 0) {
@@ -61,12 +61,12 @@ public final class KeyValueBatch {
 
     private static byte[] checked(byte[] key) {
         if (key.length == 0) {
-            throw new IllegalArgumentException("a key has at least one byte");
+            throw new IllegalArgumentException("a key must not be empty");
         }
         return key.clone();
     }
 
-    /** What was added, in order. */
+    /** Returns the changes in the order in which they were added. */
     public List<Change> changes() {
         return List.copyOf(changes);
     }

@@ -8,41 +8,46 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.io.IOException;
 
 /**
- * Keys in order, each with a value: what an index that can be made anew from a log is kept in. Keys
- * are compared as unsigned bytes; none is empty. Any thread; a write is seen by every read that
- * begins after it returned.
+ * An ordered key-value store for indexes that can be rebuilt from a log. Keys are compared as
+ * unsigned bytes and are never empty. Methods may be called from any thread, and a write is visible
+ * to every read that starts after the write has returned.
  *
- * <p>Writes are not forced. After a crash a persistent space holds what a prefix of the writes, in
- * their order, left: each batch whole or not at all. So an index puts the offset that it has come
- * to into the same batch, and goes on from there.
+ * <p>Writes are not forced to disk. After a crash, a persistent space contains the result of some
+ * prefix of the writes, and each batch is applied completely or not at all. An index should
+ * therefore store the log offset that it has reached in the same batch as its changes, and resume
+ * from that offset.
  */
 @ConsumerType
 public interface KeyValueSpace extends AutoCloseable {
-    /** The value of a key, a copy; null if there is none. */
+    /** Returns a copy of the key's value, or null if the key does not exist. */
     byte @Nullable [] get(byte[] key) throws IOException;
 
-    /** Applies a batch, all or nothing, to readers and over a crash. The batch is borrowed. */
+    /**
+     * Applies a batch atomically, with respect to both readers and crashes. The batch is borrowed
+     * for the duration of the call.
+     */
     void write(KeyValueBatch batch) throws IOException;
 
-    /** The space as it is now, whatever is written later. The caller closes it. */
+    /** Returns a snapshot that is not affected by later writes. The caller must close it. */
     Snapshot snapshot() throws IOException;
 
-    /** Ends the use of the space; its snapshots are closed with it. What it holds stays. */
+    /** Closes the space and its snapshots. The content is kept. */
     @Override
     void close() throws IOException;
 
-    /** A state of the space. One thread at a time. */
+    /** A point-in-time view of the space. It must be used by one thread at a time. */
     @ConsumerType
     interface Snapshot extends AutoCloseable {
-        /** The value of a key, a copy; null if there is none. */
+        /** Returns a copy of the key's value, or null if the key does not exist. */
         byte @Nullable [] get(byte[] key) throws IOException;
 
         /**
-         * Walks keys upwards.
+         * Scans a range of keys in ascending order.
          *
-         * @param from the first key, included; empty for the first of all
-         * @param to the last key, excluded; null for no end
-         * @return before the first key; ends with the snapshot, or when it is closed
+         * @param from the lower bound, inclusive, or an empty array to start at the first key
+         * @param to the upper bound, exclusive, or null for no bound
+         * @return a cursor that is positioned before the first key. It is valid until it or the
+         *     snapshot is closed
          */
         Cursor scan(byte[] from, byte @Nullable [] to) throws IOException;
 
@@ -50,16 +55,18 @@ public interface KeyValueSpace extends AutoCloseable {
         void close();
     }
 
-    /** A place in a scan. One thread at a time. */
+    /** A position in a scan. It must be used by one thread at a time. */
     @ConsumerType
     interface Cursor extends AutoCloseable {
-        /** Steps to the next key; false, for good, at the end. */
+        /**
+         * Advances to the next key. Returns false at the end of the scan and on every later call.
+         */
         boolean next() throws IOException;
 
-        /** The key that {@link #next} stepped to, a copy. */
+        /** Returns a copy of the key to which {@link #next} advanced. */
         byte[] key() throws IOException;
 
-        /** Its value, a copy. */
+        /** Returns a copy of the current key's value. */
         byte[] value() throws IOException;
 
         @Override

@@ -6,25 +6,28 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 import java.io.IOException;
 
-/** What a {@link StorageEngine} that can keep ordered keys beside its logs is, too. Any thread. */
+/**
+ * An optional capability of a {@link StorageEngine}: ordered key-value spaces alongside its logs.
+ * Methods may be called from any thread.
+ */
 @ConsumerType
 public interface KeyValueSpaces {
     /**
-     * Opens a space, empty if absent.
+     * Opens a space, creating an empty one if it does not exist.
      *
-     * @param name 1 to 200 characters out of {@code a-z 0-9 . _ -}
-     * @throws IllegalArgumentException no such name
-     * @throws IllegalStateException if that space is open
+     * @param name 1 to 200 characters from {@code a-z 0-9 . _ -}
+     * @throws IllegalArgumentException if the name is invalid
+     * @throws IllegalStateException if the space is already open
      */
     KeyValueSpace openSpace(String name) throws IOException;
 
     /**
-     * Deletes a closed space with all it holds. Absent is no error.
+     * Deletes a closed space and its content. Has no effect if the space does not exist.
      *
-     * @throws IllegalStateException if that space is open
+     * @throws IllegalStateException if the space is open
      */
     void deleteSpace(String name) throws IOException;
 
-    /** Whether what spaces hold outlives the engine. */
+    /** Returns true if the content of spaces survives a restart of the engine. */
     boolean persistent();
 }

@@ -5,15 +5,15 @@ package io.mortise.spi.storage;
 import io.mortise.spi.Durability;
 
 /**
- * How a log is kept.
+ * The storage configuration of a log.
  *
- * @param durability the topic's level
- * @param extentBytes about how many bytes may be dropped at once by retention (Kafka's {@code
+ * @param durability the durability level of the topic
+ * @param extentBytes the approximate number of bytes that retention deletes at once (Kafka's {@code
  *     segment.bytes})
- * @param startOffset of a log that does not exist yet
+ * @param startOffset the first offset of the log, if it does not exist yet
  */
 public record LogConfig(Durability durability, int extentBytes, long startOffset) {
-    /** The configuration of an ordinary new log. */
+    /** Returns the default configuration of a new log with the given durability. */
     public static LogConfig of(Durability durability) {
         return new LogConfig(durability, 64 << 20, 0);
     }

@@ -3,11 +3,12 @@
 package io.mortise.spi.storage;
 
 /**
- * A droppable range of a log.
+ * A range of a log that the engine can delete as a unit.
  *
- * @param baseOffset first offset
- * @param endOffset one past the last
- * @param sizeBytes of its batches
- * @param maxTimestampMillis greatest timestamp of a batch header in it, -1 when empty
+ * @param baseOffset the first offset
+ * @param endOffset the offset after the last record
+ * @param sizeBytes the total size of the batches
+ * @param maxTimestampMillis the highest timestamp in the batch headers, or -1 if the extent is
+ *     empty
  */
 public record LogExtent(long baseOffset, long endOffset, long sizeBytes, long maxTimestampMillis) {}

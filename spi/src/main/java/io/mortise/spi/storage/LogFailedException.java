@@ -5,8 +5,8 @@ package io.mortise.spi.storage;
 import java.io.IOException;
 
 /**
- * A log that failed earlier, in a round or aside of one, and serves nothing until it is closed and
- * opened anew. Its owner does that when it hears of it.
+ * Signals that a log has failed earlier, during a write round or outside of one. The log serves no
+ * requests until it is closed and reopened, which its owner does on receiving this exception.
  */
 public final class LogFailedException extends IOException {
     private static final long serialVersionUID = 1L;

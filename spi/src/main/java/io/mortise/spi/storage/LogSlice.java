@@ -10,36 +10,39 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Whole batches lent to a reader. What it covers stays readable until {@link #close}, whatever
- * retention, truncation or deletion do meanwhile. Close exactly once, from any thread.
+ * Complete record batches that are lent to a reader. The data stays readable until {@link #close}
+ * is called, even if retention, truncation or deletion removes it from the log. The reader must
+ * call {@code close} exactly once, and may do so from any thread.
  */
 @ConsumerType
 public interface LogSlice extends AutoCloseable {
-    /** Base offset of the first batch, or the offset asked for if empty. */
+    /**
+     * Returns the base offset of the first batch, or the requested offset if the slice is empty.
+     */
     long baseOffset();
 
     /**
-     * Where to read on: one past the last offset of the last batch, or an offset in the gap behind
-     * it up to the next batch's first.
+     * Returns the offset at which the next read should start. This is the offset after the last
+     * batch or, if a gap follows that batch, any offset up to the base offset of the next batch.
      */
     long nextOffset();
 
-    /** Bytes of all parts. */
+    /** Returns the total size of all parts in bytes. */
     int sizeInBytes();
 
-    /** The bytes, in order; every batch lies whole in one part. */
+    /** Returns the parts in order. A batch is never split across parts. */
     List<Part> parts();
 
     @Override
     void close();
 
-    /** A run of bytes. */
+    /** A contiguous range of bytes. */
     sealed interface Part {
-        /** Bytes in this run. */
+        /** Returns the length of this part in bytes. */
         int length();
     }
 
-    /** Bytes in memory, read only, between position and limit. */
+    /** A part that is in memory, between the position and the limit of a read-only buffer. */
     record Memory(ByteBuffer bytes) implements Part {
         @Override
         public int length() {
@@ -47,6 +50,6 @@ public interface LogSlice extends AutoCloseable {
         }
     }
 
-    /** Bytes in a file. */
+    /** A part that is in a file. */
     record Region(StorageFile file, long position, int length) implements Part {}
 }

@@ -8,82 +8,94 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** One open log. See {@link StorageEngine} for threads and failures. */
+/** An open log. See {@link StorageEngine} for the rules on threading and failures. */
 @ConsumerType
 public interface LogStorage extends AutoCloseable {
     /**
-     * Appends whole stamped batches. Writer thread only. {@code batches} is borrowed: copied or
-     * written before return.
+     * Appends complete batches whose offsets and leader epoch are already set. Called only on the
+     * engine's writer thread.
      *
-     * @param leaderEpoch of the leader that stamped them
-     * @param baseOffset of the first batch; equal to {@link #endOffset} (an engine checks and
-     *     refuses a gap)
-     * @param endOffset one past the last batch's last offset
-     * @param batches one or more record batches v2, back to back
+     * @param leaderEpoch the epoch of the leader that assigned the offsets
+     * @param baseOffset the base offset of the first batch. It must equal {@link #endOffset}, and
+     *     the engine must check this and refuse a gap
+     * @param endOffset the offset after the last record of the last batch
+     * @param batches one or more consecutive v2 record batches. The buffer is borrowed, so the
+     *     engine must copy or write it before returning
      */
     void append(int leaderEpoch, long baseOffset, long endOffset, ByteBuffer batches)
             throws IOException;
 
     /**
-     * Reads whole batches, the first being the one that holds {@code offset}.
+     * Reads complete batches, starting with the batch that contains {@code offset}. If that offset
+     * is in a gap (see {@link #replace}), the slice starts with the next batch. If there is no such
+     * batch below {@code min(limit, endOffset)}, the slice is empty and has that value as its next
+     * offset.
      *
-     * @param limit no batch with its base offset at or past this is returned
-     * @param maxBytes bound of the slice, but at least one batch is always returned
-     * @return a slice that begins with the first batch at or past {@code offset} where {@code
-     *     offset} lies in a gap (see {@link #replace}); an empty one, from which to read on at
-     *     {@code min(limit, endOffset)}, where no batch lies before that; the caller closes it
-     * @throws OffsetOutOfRangeException below {@link #startOffset} or above {@link #endOffset}
-     * @throws CorruptLogException the bytes at that offset fail their check; nothing corrupt is
-     *     ever returned
-     * @throws LogFailedException the log failed earlier and must be opened anew
+     * @param limit no batch whose base offset is at or above this offset is returned
+     * @param maxBytes the maximum size of the slice, except that the first batch is returned
+     *     regardless of its size
+     * @return a slice that the caller must close
+     * @throws OffsetOutOfRangeException if the offset is below {@link #startOffset} or above {@link
+     *     #endOffset}
+     * @throws CorruptLogException if the data at the offset fails its integrity check. Corrupt data
+     *     is never returned
+     * @throws LogFailedException if the log has failed earlier and must be reopened
      */
     LogSlice read(long offset, long limit, int maxBytes) throws IOException;
 
-    /** First offset that can be read. */
+    /** Returns the first offset that can be read. */
     long startOffset();
 
-    /** One past the last offset appended. */
+    /** Returns the offset after the last appended record. */
     long endOffset();
 
     /**
-     * Ranges that the engine can drop whole, in order, the active one last: for retention and as
-     * the first step of a look-up by timestamp.
+     * Returns the ranges that the engine can delete as units, in offset order and with the active
+     * range last. They are used for retention and as the first step of a search by timestamp.
      */
     List<LogExtent> extents();
 
-    /** Changes what may change on an open log: durability from the next append on, extent size. */
+    /**
+     * Changes the durability and the extent size of the open log. The durability applies from the
+     * next append on.
+     */
     void configure(LogConfig config) throws IOException;
 
     /**
-     * Drops every batch with its last offset at or past {@code offset}; durable when this returns.
+     * Deletes every batch whose last offset is at or above {@code offset}. The change is durable
+     * when this method returns.
      */
     void truncate(long offset) throws IOException;
 
     /**
-     * Moves the start forward to {@code offset} and frees what lies wholly below; durable when this
-     * returns.
+     * Advances the start offset to {@code offset} and frees the storage that is entirely below it.
+     * The change is durable when this method returns.
      */
     void advanceStart(long offset) throws IOException;
 
     /**
-     * Puts other batches in the place of all that lie in a range: key compaction. Any thread,
-     * beside appends and reads; one call per log at a time. Start and end of the log stay as they
-     * are; slices that are open keep the old bytes.
+     * Replaces all batches in a range with other batches, for key compaction. The start and end
+     * offsets of the log do not change, and open slices keep the old data. This may be called from
+     * any thread, concurrently with appends and reads, but by only one caller per log at a time.
      *
-     * <p>Atomic over a crash: afterwards the range holds either all old or all new batches; the new
-     * ones are durable when this returns. An {@link IOException} leaves the old batches, or fails
-     * the log, which then holds one or the other when it is opened anew. May write anew what shares
-     * an extent with the range, so callers choose ranges that are runs of whole {@link #extents}
-     * where they can.
+     * <p>The replacement is atomic: after a crash, the range contains either all old or all new
+     * batches. The new batches are durable when this method returns. After an {@link IOException},
+     * either the old batches remain, or the log has failed and contains the old or the new batches
+     * when it is reopened.
      *
-     * @param from first offset of the range, at a batch boundary at or past that of the first
-     *     extent
-     * @param to one past the last offset, at a batch boundary, at most the end that was last forced
-     *     (flushed, where the log asks for less than DISK)
-     * @param batches whole record batches v2, borrowed; each buffer holds one or more back to back,
-     *     all in ascending order within the range, with gaps where offsets are gone; an empty list
-     *     leaves nothing
-     * @throws IllegalArgumentException the batches or the range are not as said; nothing changed
+     * <p>The engine may rewrite other data in the extents that the range touches, so callers should
+     * choose ranges of whole {@link #extents} where possible.
+     *
+     * @param from the first offset of the range. It must be a batch boundary at or above the base
+     *     offset of the first extent
+     * @param to the offset after the range. It must be a batch boundary at or below the last forced
+     *     end offset, or the last flushed end offset if the log's durability is lower than {@code
+     *     DISK}
+     * @param batches borrowed buffers, each with one or more complete, consecutive v2 record
+     *     batches. All batches are within the range and in ascending order, with gaps where offsets
+     *     were removed. An empty list deletes all batches in the range
+     * @throws IllegalArgumentException if the batches or the range violate these rules. The log is
+     *     then unchanged
      */
     void replace(long from, long to, List<ByteBuffer> batches) throws IOException;
 

@@ -4,11 +4,14 @@ package io.mortise.spi.storage;
 
 import java.io.IOException;
 
-/** A read outside of the log. */
+/** Signals a read at an offset outside the log. */
 public final class OffsetOutOfRangeException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** Says which log was asked for which offset, and what it has. */
+    /**
+     * Creates the exception with a message that names the log, the requested offset and the
+     * available range.
+     */
     public OffsetOutOfRangeException(String message) {
         super(message);
     }

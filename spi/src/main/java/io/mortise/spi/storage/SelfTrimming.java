@@ -8,22 +8,23 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Optional ability of a {@link StorageEngine}: makes room by itself, by dropping the oldest batches
- * of logs. Nobody is asked first, so a need that someone has said of them is no obstacle; whoever
- * reads there is told that it is out of range, as after retention.
+ * An optional capability of a {@link StorageEngine}: freeing space on its own by deleting the
+ * oldest batches of logs. The engine does not ask the kernel first, so retention holds do not
+ * protect these batches. A read of a deleted offset fails as out of range, as it does after
+ * retention.
  */
 @ConsumerType
 public interface SelfTrimming {
-    /** Names who is told. Once, before the first log is opened. */
+    /** Sets the listener for deletions. Called once, before the first log is opened. */
     void onTrim(TrimListener listener);
 
-    /** Told what was dropped. */
+    /** A listener for batches that the engine has deleted on its own. */
     @ProviderType
     interface TrimListener {
         /**
-         * The log, which is open, starts at {@code startOffset} now. The engine's writer thread,
-         * before the append that needed the room returns; returns at once. The engine holds no lock
-         * meanwhile.
+         * Reports that an open log now starts at {@code startOffset}. The engine must call this on
+         * its writer thread without holding a lock, before the append that needed the space
+         * returns. This method returns immediately.
          */
         void trimmed(LogId log, long startOffset);
     }

@@ -10,17 +10,20 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What an engine is given: there is nothing else it may reach for. */
+/**
+ * The services that the kernel provides to a storage engine. An engine must not use any other
+ * resources.
+ */
 @ProviderType
 public interface StorageContext extends PluginContext {
-    /** The engine's own directory; empty on first use. */
+    /** Returns the files in the engine's own directory, which is empty on first use. */
     FileLayer files();
 
     /**
-     * Where {@link #files} lie on the machine, for an engine that stands on a library which writes
-     * files by itself and cannot be given a {@link FileLayer}. Empty where the files are simulated.
-     * What such a library writes, no simulation can spoil or lose: its promises over power loss are
-     * the library's own.
+     * Returns the location of {@link #files} in the machine's file system, or an empty value if the
+     * files are simulated. This is for an engine that is built on a library which writes its own
+     * files and cannot use a {@link FileLayer}. Simulations cannot corrupt or lose such files, so
+     * their durability after a power loss depends on the library's own guarantees.
      */
     default Optional<Path> directory() {
         return Optional.empty();

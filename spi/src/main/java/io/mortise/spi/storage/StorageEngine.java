@@ -12,48 +12,54 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One opened engine over one disk (or none).
+ * An open storage engine, which uses one disk or none.
  *
- * <p>Threading: one thread, the engine's <em>writer</em>, calls {@link LogStorage#append}, {@link
- * #flush} and {@link #force}, in rounds: appends to any number of logs, then one flush, then (if
- * any log of the round asks for DISK) one force. All other calls may come from any thread beside
- * it, truncate and delete of a log only while no append to that log is under way.
+ * <p>Threading: a single thread, the engine's <em>writer</em>, calls {@link LogStorage#append},
+ * {@link #flush} and {@link #force} in rounds. A round consists of appends to any number of logs,
+ * then one flush, and then one force if any log in the round requires {@code DISK}. All other
+ * methods may be called from any thread, concurrently with the writer. However, a log is truncated
+ * or deleted only while no append to it is in progress.
  *
- * <p>Failure: an {@link IOException} from append, flush or force fails every log of that round for
- * good, until the kernel reopens it; the engine must never again serve or acknowledge what the
- * failed round held unless reopening finds it durable.
+ * <p>Failures: an {@link IOException} from append, flush or force fails every log in that round
+ * until the kernel reopens it. The engine must never serve or acknowledge the data of a failed
+ * round, unless it finds that data to be durable when the log is reopened.
  */
 @ConsumerType
 public interface StorageEngine extends AutoCloseable {
     /**
-     * The levels that this engine can give; a topic that asks for another is refused at creation.
+     * Returns the durability levels that this engine supports. The creation of a topic that
+     * requires another level is refused.
      */
     Set<Durability> durabilities();
 
-    /** Logs present, opened or not. */
+    /** Returns the ids of all existing logs, whether or not they are open. */
     List<LogId> logs() throws IOException;
 
     /**
-     * Opens a log, creating an empty one starting at offset {@code config.startOffset()} if absent.
+     * Opens a log. If it does not exist, creates an empty log that starts at {@code
+     * config.startOffset()}.
      *
-     * @param leaderEpoch of the owner that opens it; appends carry the same or a later one
-     * @throws IllegalStateException if that log is already open
+     * @param leaderEpoch the leader epoch of the caller. Appends have this epoch or a later one
+     * @throws IllegalStateException if the log is already open
      */
     LogStorage openLog(LogId id, int leaderEpoch, LogConfig config) throws IOException;
 
-    /** Deletes a closed log. Slices still open stay readable. Absent is no error. */
+    /**
+     * Deletes a closed log. Slices that are still open remain readable. Has no effect if the log
+     * does not exist.
+     */
     void deleteLog(LogId id) throws IOException;
 
-    /** Hands everything appended so far to the operating system ({@link Durability#OS}). */
+    /** Writes all data appended so far to the operating system ({@link Durability#OS}). */
     void flush() throws IOException;
 
     /**
-     * Makes everything appended so far to logs of level DISK durable; calls {@link #flush} first
-     * where needed.
+     * Forces all data appended so far to logs with the level {@code DISK} to the device. Calls
+     * {@link #flush} first if necessary.
      */
     void force() throws IOException;
 
-    /** Closes all logs; what was forced stays. */
+    /** Closes all logs. Data that was forced is preserved. */
     @Override
     void close() throws IOException;
 }

@@ -6,20 +6,21 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 import java.io.IOException;
 
-/** What a storage plugin offers; found by {@link java.util.ServiceLoader}. */
+/** The entry point of a storage plugin, discovered through {@link java.util.ServiceLoader}. */
 @ConsumerType
 public interface StorageEngineProvider {
     /**
-     * The value of the topic config {@code storage.engine} that chooses this engine, e.g. {@code
-     * segment}.
+     * Returns the value of the topic config {@code storage.engine} that selects this engine, such
+     * as {@code segment}.
      */
     String name();
 
     /**
-     * Opens the engine over what its files hold, recovering after a crash. The caller may block.
+     * Opens the engine on its existing files, and recovers them after a crash. This method may
+     * block.
      *
-     * @throws IOException unreadable or newer files; the message names file, version found and
-     *     version understood
+     * @throws IOException if the files are unreadable or have a newer format. The message names the
+     *     file, the version found and the version supported
      */
     StorageEngine open(StorageContext context) throws IOException;
 }

@@ -7,14 +7,14 @@ import io.mortise.spi.LogId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that an engine keeps and cannot serve.
+ * Describes stored data that an engine cannot serve.
  *
- * @param log whose; null if the bytes do not say it any more
- * @param file path within the engine's directory
- * @param fromOffset first offset that is refused; -1 if unknown
- * @param toOffset one past the last offset that is refused; -1 if unknown
- * @param problem what is wrong, in a sentence
- * @param remedy what the operator can do, in a sentence
+ * @param log the affected log, or null if it can no longer be determined from the data
+ * @param file the path of the file within the engine's directory
+ * @param fromOffset the first unreadable offset, or -1 if it is unknown
+ * @param toOffset the offset after the last unreadable one, or -1 if it is unknown
+ * @param problem one sentence that says what is wrong
+ * @param remedy one sentence that says what the operator can do
  */
 public record StorageProblem(
         @Nullable LogId log,

@@ -1,9 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Storage engines: batches to disks, memory, objects. An engine keeps opaque stamped batches in
- * order and assigns nothing: offsets, epochs, producer state, look-up by timestamp are the
- * kernel's.
+ * Storage engines, which store record batches on disk, in memory or in object storage. An engine
+ * keeps opaque batches in order and assigns nothing itself. The kernel is responsible for offsets,
+ * epochs, producer state and searches by timestamp.
  */
 @NullMarked
 @Version("1.1.0")

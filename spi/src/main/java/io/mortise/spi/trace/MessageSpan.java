@@ -8,12 +8,13 @@ import io.mortise.spi.broker.Tracing.Peer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that the broker did with one message. No text of a client in it has more than {@link
- * #MAX_CHARS} characters.
+ * A span for one operation of the broker on one message. Every string in it that came from a client
+ * has at most {@link #MAX_CHARS} characters.
  *
- * @param startNanos by the broker's {@link io.mortise.spi.runtime.Clock#nanoTime}
- * @param endNanos likewise
- * @param refusal why it failed; null if it did not
+ * @param startNanos the start time according to the broker's {@link
+ *     io.mortise.spi.runtime.Clock#nanoTime}
+ * @param endNanos the end time according to the same clock
+ * @param refusal the reason why the operation failed, or null if it succeeded
  */
 public record MessageSpan(
         Kind kind,
@@ -22,28 +23,35 @@ public record MessageSpan(
         long startNanos,
         long endNanos,
         @Nullable Refusal refusal) {
-    /** As much as W3C Trace Context, 3.3.1.5, asks to pass on of {@code tracestate}. */
+    /**
+     * The maximum length of a client's string. This is the length of {@code tracestate} that W3C
+     * Trace Context, section 3.3.1.5, asks implementations to propagate.
+     */
     public static final int MAX_CHARS = 512;
 
-    /** What was done. */
+    /** The operation that a span describes. */
     public enum Kind {
-        /** From the arrival of a message until it is as durable as its publisher asked. */
+        /**
+         * The time from the arrival of a message until it is as durable as its publisher requested.
+         */
         PUBLISH,
-        /** The moment at which it is written for a consumer. */
+        /** The instant at which a message is written to a consumer. */
         DELIVER,
-        /** The same for a consumer that may have had it before. */
+        /**
+         * The instant at which a message is written to a consumer that may have received it before.
+         */
         REDELIVER
     }
 
     /**
-     * What a span says of its message.
+     * The attributes of the message in a span.
      *
-     * @param traceparent its header; null if it has none
-     * @param tracestate likewise
-     * @param address with all its levels; null if the protocol knows none
-     * @param queue that it was delivered from, or null
-     * @param partition -1 if the protocol does not know it
-     * @param offset -1 likewise
+     * @param traceparent the message's {@code traceparent} header, or null if it has none
+     * @param tracestate the message's {@code tracestate} header, or null if it has none
+     * @param address the complete address, or null if the protocol has no addresses
+     * @param queue the queue from which the message was delivered, or null
+     * @param partition the partition, or -1 if the protocol does not know it
+     * @param offset the offset, or -1 if the protocol does not know it
      */
     public record TracedMessage(
             @Nullable String traceparent,

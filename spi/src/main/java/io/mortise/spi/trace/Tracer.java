@@ -6,24 +6,26 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Takes the broker's spans. {@link #samples} and {@link #record} are called on event loops, several
- * at once, and perhaps for a moment after {@link #close}: they must not block, throw, or leave
- * anything in a thread local.
+ * Receives the broker's spans. {@link #samples} and {@link #record} are called concurrently on
+ * event loops, and may still be called shortly after {@link #close}. They must not block, throw
+ * exceptions, or leave values in thread-local variables.
  */
 @ConsumerType
 public interface Tracer extends AutoCloseable {
     /**
-     * Whether a message gets a span.
+     * Returns true if a message should get a span.
      *
-     * @param traceparent its header as it came, perhaps malformed; null if a message that is
-     *     published has none
+     * @param traceparent the message's header as it was received, which may be malformed, or null
+     *     for a message that is being published without one
      */
     boolean samples(@Nullable String traceparent);
 
-    /** Takes a span that has ended. What there is no room for is dropped, and counted. */
+    /**
+     * Records a finished span. If the tracer has no capacity for the span, it drops and counts it.
+     */
     void record(MessageSpan span);
 
-    /** Exports what is left, for a few seconds at most, and ends. */
+    /** Exports the remaining spans, for at most a few seconds, and stops the tracer. */
     @Override
     void close();
 }

@@ -7,11 +7,14 @@ import io.mortise.spi.plugin.PluginContext;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * What a tracing plugin offers; found by {@link java.util.ServiceLoader}. Of several that run, the
- * one started last gets the spans.
+ * The entry point of a tracing plugin, discovered through {@link java.util.ServiceLoader}. If
+ * several tracing plugins are running, the most recently started one receives the spans.
  */
 @ConsumerType
 public interface TracerProvider {
-    /** Opens it; may block. What it throws says why the plugin has failed. */
+    /**
+     * Opens the tracer. This method may block. An exception fails the plugin and is reported as the
+     * cause.
+     */
     Tracer open(PluginContext context) throws Exception;
 }

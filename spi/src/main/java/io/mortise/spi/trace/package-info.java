@@ -1,6 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Tracing plugins: they choose which traces get spans of the broker, and export those. */
+/**
+ * Tracing plugins, which decide for which traces the broker creates spans, and export those spans.
+ */
 @NullMarked
 @Version("0.1.0")
 @Export

@@ -14,24 +14,29 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Records and acknowledgements that count together or not at all, whatever dies when. They are
- * gathered in memory and nothing happens before {@link #commit}: to roll back is to let go of it.
- * Used by one thread, which is the loop of the consumers that it acknowledges for; nothing blocks.
- * Whether a client may write to a topic is the caller's to ask.
+ * A set of records and acknowledgements that take effect atomically, even across a crash. They are
+ * buffered in memory and have no effect before {@link #commit}. To roll back, discard the
+ * transaction.
+ *
+ * <p>A transaction must be used by a single thread, which is the event loop of the consumers whose
+ * messages it acknowledges. No method blocks. The caller must check that the client is authorized
+ * to write to each topic.
  */
 @ProviderType
 public interface Transaction {
-    /** Of the records of one transaction. */
+    /** The maximum total size of the records in one transaction, in bytes. */
     int MOST_BYTES = 32 << 20;
 
     /**
-     * Adds a record; those of one partition keep their order. Everything is borrowed and copied.
+     * Adds a record. The records of one partition keep their order. The key, value and headers are
+     * borrowed and copied. If the record is refused, the transaction is unchanged.
      *
-     * @param key null for none
-     * @param value null for none
-     * @throws io.mortise.spi.RefusedException {@code TOO_LARGE} past {@link #MOST_BYTES}; {@code
-     *     INVALID_REQUEST} for a partition that the topic has not. The transaction stays as it was
-     * @throws IllegalStateException behind {@link #commit}
+     * @param key the key, or null if the record has none
+     * @param value the value, or null if the record has none
+     * @throws io.mortise.spi.RefusedException with {@code TOO_LARGE} if the transaction would
+     *     exceed {@link #MOST_BYTES}, or with {@code INVALID_REQUEST} if the topic has no such
+     *     partition
+     * @throws IllegalStateException if {@link #commit} has been called
      */
     void append(
             Topic topic,
@@ -41,22 +46,25 @@ public interface Transaction {
             List<Header> headers);
 
     /**
-     * Adds the acknowledgement of a message that a consumer has. The consumer may close once {@link
-     * #commit} was called.
+     * Adds the acknowledgement of a message that was delivered to a consumer. The consumer may be
+     * closed once {@link #commit} has been called.
      *
-     * @throws IllegalStateException behind {@link #commit}
+     * @throws IllegalStateException if {@link #commit} has been called
      */
     void acknowledge(QueueConsumer consumer, long tag);
 
     /**
-     * Carries it out, once.
+     * Commits the transaction. This method may be called only once.
      *
-     * @return completes on a thread of the kernel, which must not be blocked, when all of it
-     *     outlives kill -9 and is as durable as its topics ask; readers see it soon. If it fails
-     *     with a {@link io.mortise.spi.RefusedException}, none of it counts and the messages that
-     *     it was to acknowledge go back to their queues: {@code INVALID_TRANSACTION} if one of them
-     *     was not its consumer's any more. If the broker stops first, all or none counts
-     * @throws IllegalStateException it was called before
+     * <p>If the stage fails with a {@link io.mortise.spi.RefusedException}, nothing takes effect,
+     * and the messages that were to be acknowledged return to their queues. The reason is {@code
+     * INVALID_TRANSACTION} if one of those messages no longer belonged to its consumer. If the
+     * broker stops before the stage completes, either all or none of the transaction takes effect.
+     *
+     * @return a stage that completes when the whole transaction would survive a broker crash and is
+     *     as durable as its topics require. Readers see the records shortly afterwards. The stage
+     *     completes on a kernel thread, which must not be blocked
+     * @throws IllegalStateException if this method has been called before
      */
     CompletionStage<Void> commit();
 }

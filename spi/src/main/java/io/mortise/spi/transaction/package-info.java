@@ -1,6 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Transactions for plugins: records of several topics and acknowledgements of queues as one. */
+/**
+ * Transactions for plugins, which atomically append records to several topics and acknowledge
+ * messages of queues.
+ */
 @NullMarked
 @Version("0.1.0")
 @Export

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits for what somebody else is about to do: looks again and again, up to a deadline. */
+/** Waits for an asynchronous result by polling a condition until a deadline. */
 public final class Await {
     private static final long SECONDS = 60;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -14,16 +14,16 @@ public final class Await {
     private Await() {}
 
     /**
-     * Returns once the condition holds.
+     * Blocks until the condition is true.
      *
-     * @param what is waited for, for the failure's message
-     * @throws AssertionError it does not hold within a minute
+     * @param what a description of the condition, used in the failure message
+     * @throws AssertionError if the condition is still false after one minute
      */
     public static void until(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("not within " + SECONDS + " s: " + what);
+                throw new AssertionError("timed out after " + SECONDS + " s waiting for: " + what);
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }

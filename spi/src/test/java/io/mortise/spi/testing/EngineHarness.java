@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * A storage engine on volatile files and fake time, which can lose power and come back. One thread.
+ * Runs a storage engine on in-memory files and a fake clock, and simulates power losses and
+ * restarts. Not thread-safe.
  */
 public final class EngineHarness {
     private final StorageEngineProvider provider;
@@ -27,9 +28,9 @@ public final class EngineHarness {
     private @Nullable OwnFiles own;
 
     /**
-     * An engine not opened yet.
+     * Creates a harness without opening the engine.
      *
-     * @param settings all settings of the plugin
+     * @param settings the complete settings of the plugin; no defaults are added
      */
     public EngineHarness(
             StorageEngineProvider provider,
@@ -42,19 +43,25 @@ public final class EngineHarness {
         this.files = files;
     }
 
-    /** Has the engine see the files through a layer of the test's own. */
+    /** Wraps the file layer that the engine uses, so that a test can intercept file operations. */
     public EngineHarness through(UnaryOperator<FileLayer> layer) {
         around = layer;
         return this;
     }
 
-    /** Has the engine write files of its own in a real directory, until {@link #dispose}. */
+    /**
+     * Gives the engine a real directory in which it writes files directly. The directory exists
+     * until {@link #dispose} is called.
+     */
     public EngineHarness withOwnFiles() {
         own = new OwnFiles();
         return this;
     }
 
-    /** Frees what the last engine holds where it has files of its own. */
+    /**
+     * Simulates a process kill. If the engine writes files directly, also closes it and deletes its
+     * directory.
+     */
     public void dispose() {
         OwnFiles real = own;
         if (real != null) {
@@ -64,27 +71,27 @@ public final class EngineHarness {
         kill();
     }
 
-    /** What the engine stands on. */
+    /** Returns the simulated files that the engine uses. */
     public VolatileFileLayer files() {
         return files;
     }
 
-    /** The engine's time. */
+    /** Returns the engine's clock. */
     public FakeClock clock() {
         return clock;
     }
 
-    /** What the engine has asked to be run aside. */
+    /** Returns the scheduler that holds the engine's background tasks. */
     public FakeScheduler scheduler() {
         return scheduler;
     }
 
-    /** What the engine counted since it was opened. */
+    /** Returns the metrics that the engine has recorded since it was last opened. */
     public TestMetrics metrics() {
         return metrics;
     }
 
-    /** Opens the engine over what the files hold. */
+    /** Opens the engine on the current contents of the files. */
     public StorageEngine open() throws IOException {
         scheduler = new FakeScheduler(clock);
         OwnFiles real = own;
@@ -101,8 +108,8 @@ public final class EngineHarness {
     }
 
     /**
-     * The power fails; the engine that was open is to be forgotten. Files of its own are as after
-     * {@link #kill}.
+     * Simulates a power loss. The caller must discard the open engine. Files that the engine writes
+     * directly are left as they would be after {@link #kill}.
      */
     public void crash() {
         scheduler.clear();
@@ -110,14 +117,16 @@ public final class EngineHarness {
         killOwn();
     }
 
-    /** As {@link #crash()}, with a say in what the power loss leaves. */
+    /**
+     * Simulates a power loss like {@link #crash()}, with control over which unforced data survives.
+     */
     public void crash(Survival survival) {
         scheduler.clear();
         files.crash(survival);
         killOwn();
     }
 
-    /** The process dies, the machine does not. */
+    /** Simulates a kill of the process. Data that was passed to the operating system survives. */
     public void kill() {
         scheduler.clear();
         files.killProcess();

@@ -6,7 +6,7 @@ import io.mortise.spi.runtime.Clock;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Time that stands still until it is told to move. */
+/** A clock that advances only when a test moves it. */
 public final class FakeClock implements Clock {
     private final AtomicLong wallMillis = new AtomicLong(1_800_000_000_000L);
     private final AtomicLong nanoTime = new AtomicLong(1_000_000_000L);
@@ -21,13 +21,13 @@ public final class FakeClock implements Clock {
         return nanoTime.get();
     }
 
-    /** Moves both clocks forward. */
+    /** Advances both the monotonic clock and the wall clock. */
     public void advanceNanos(long nanos) {
         nanoTime.addAndGet(nanos);
         wallMillis.addAndGet(nanos / 1_000_000);
     }
 
-    /** Moves the wall clock alone, either way. */
+    /** Moves only the wall clock, forward or backward. */
     public void jumpWallMillis(long millis) {
         wallMillis.addAndGet(millis);
     }

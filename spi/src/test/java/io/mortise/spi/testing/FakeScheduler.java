@@ -8,8 +8,9 @@ import io.mortise.spi.runtime.Scheduler;
 import java.util.PriorityQueue;
 
 /**
- * Runs nothing by itself: tasks run on the caller's thread when {@link #runReady} or {@link
- * #advanceNanos} is called, in the order of their times. A task that throws is the test's failure.
+ * A scheduler that runs tasks only on request. Tasks run in the order of their due times, on the
+ * thread that calls {@link #runReady} or {@link #advanceNanos}. An exception from a task propagates
+ * to that caller and fails the test.
  */
 public final class FakeScheduler implements Scheduler {
     private final FakeClock clock;
@@ -35,7 +36,7 @@ public final class FakeScheduler implements Scheduler {
         return add(task, delayNanos, delayNanos);
     }
 
-    /** Runs what is due now, tasks added meanwhile included; returns how many ran. */
+    /** Runs all tasks that are due, including those added meanwhile, and returns how many ran. */
     public int runReady() {
         int ran = 0;
         Timed next;
@@ -46,7 +47,7 @@ public final class FakeScheduler implements Scheduler {
         return ran;
     }
 
-    /** Runs the one task that is due first, if any. */
+    /** Runs the earliest task that is due. Returns false if no task is due. */
     public boolean runOne() {
         Timed next = takeDue();
         if (next == null) {
@@ -56,9 +57,7 @@ public final class FakeScheduler implements Scheduler {
         return true;
     }
 
-    /**
-     * Moves the clock from task to task, running each at its time, until {@code nanos} have passed.
-     */
+    /** Advances the clock by {@code nanos}, and runs each task at its due time along the way. */
     public void advanceNanos(long nanos) {
         long end = clock.nanoTime() + nanos;
         runReady();
@@ -69,12 +68,12 @@ public final class FakeScheduler implements Scheduler {
         clock.advanceNanos(end - clock.nanoTime());
     }
 
-    /** Tasks that wait. */
+    /** Returns the number of pending tasks. */
     public synchronized int waiting() {
         return waiting.size();
     }
 
-    /** Forgets all tasks, as the death of the process does. */
+    /** Discards all pending tasks, as a process kill would. */
     public synchronized void clear() {
         waiting.clear();
     }

@@ -22,11 +22,11 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 
-/** What every {@link FileLayer} does, real or simulated. */
+/** Contract tests that every {@link FileLayer}, real or simulated, must pass. */
 public abstract class FileLayerSuite {
     private FileLayer files;
 
-    /** A layer over an empty directory. */
+    /** Returns the file layer under test, backed by an empty directory. */
     protected abstract FileLayer open() throws IOException;
 
     @BeforeEach

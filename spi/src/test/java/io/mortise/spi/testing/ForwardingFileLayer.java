@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.List;
 
-/** Hands everything on; a test overrides what is to go otherwise. */
+/** A file layer that forwards all calls to a delegate. Tests override the calls to change. */
 public class ForwardingFileLayer implements FileLayer {
     private final FileLayer files;
 
@@ -21,7 +21,7 @@ public class ForwardingFileLayer implements FileLayer {
         this.files = files;
     }
 
-    /** Around a file that was opened just now. */
+    /** Wraps a newly opened file. The default implementation returns the file unchanged. */
     protected StorageFile around(StorageFile file) {
         return file;
     }
@@ -71,7 +71,7 @@ public class ForwardingFileLayer implements FileLayer {
         return files.lock(path);
     }
 
-    /** Hands everything on to another file. */
+    /** A file that forwards all calls to a delegate. */
     public static class File implements StorageFile {
         private final StorageFile file;
 

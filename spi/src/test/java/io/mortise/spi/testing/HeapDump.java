@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The heap of this process, asked for the path that keeps a plugin's class loader alive. Reads
- * HPROF 1.0.2 as HotSpot writes it: 8-byte identifiers.
+ * Dumps the heap of this process to find the reference path that keeps a plugin's class loader
+ * alive. Parses HPROF 1.0.2 as HotSpot writes it, with 8-byte identifiers.
  */
 public final class HeapDump {
     private static final int OBJECT = 2;
@@ -36,16 +36,16 @@ public final class HeapDump {
     private final Map<Long, Integer> objects = new HashMap<>();
     private final Map<Long, String> roots = new LinkedHashMap<>();
 
-    /** A class: what it refers to itself, and which fields its objects have. */
+    /** A class in the dump: its superclass, loader, static references and instance fields. */
     private record HeapClass(
             long id, long parent, long loader, Map<String, Long> statics, List<Field> fields) {}
 
     private record Field(String name, int type) {}
 
-    /** How the search came to an object. */
+    /** The object and the reference through which the search reached another object. */
     private record Step(long from, String by) {}
 
-    /** Told of each reference. */
+    /** A callback that receives each outgoing reference of an object. */
     private interface Reference {
         void refers(long to, String by);
     }
@@ -55,14 +55,17 @@ public final class HeapDump {
     }
 
     /**
-     * The shortest strong path from a root to a loader of a class whose name begins so, or null if
-     * there is none.
+     * Returns the shortest strong reference path from a GC root to the loader of a class whose name
+     * starts with the given prefix, or null if there is no such path.
      */
     public static @Nullable String pathToLoaderOf(String classPrefix) throws IOException {
         return taken(dump -> dump.path(classPrefix));
     }
 
-    /** The shortest strong path from a root to an object of exactly this class, or null. */
+    /**
+     * Returns the shortest strong reference path from a GC root to an instance of exactly the given
+     * class, or null if there is no such path.
+     */
     public static @Nullable String pathToObjectOf(String className) throws IOException {
         return taken(dump -> dump.pathToObject(className));
     }
@@ -154,7 +157,7 @@ public final class HeapDump {
         return switch (bytes.get(at)) {
             case 0x21 -> name(bytes.getLong(at + 13));
             case 0x22 -> name(bytes.getLong(at + 17));
-            default -> "array of numbers";
+            default -> "primitive array";
         };
     }
 
@@ -207,7 +210,7 @@ public final class HeapDump {
     private void read() {
         int character = bytes.get();
         while (character != 0) {
-            character = bytes.get(); // of the format's name
+            character = bytes.get(); // Skips the null-terminated format name.
         }
         skip(12);
         while (bytes.hasRemaining()) {
@@ -255,7 +258,9 @@ public final class HeapDump {
                 case 0x21 -> object(at);
                 case 0x22 -> objects(at);
                 case 0x23 -> numbers(at);
-                default -> throw new IllegalStateException("tag " + tag + " at " + at);
+                default ->
+                        throw new IllegalStateException(
+                                "unknown heap dump tag " + tag + " at position " + at);
             }
         }
     }
@@ -317,7 +322,7 @@ public final class HeapDump {
             case 4, 8 -> 1;
             case 5, 9 -> 2;
             case 6, 10 -> 4;
-            default -> throw new IllegalStateException("type " + type);
+            default -> throw new IllegalStateException("unknown HPROF value type " + type);
         };
     }
 }

@@ -26,18 +26,23 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** What every {@link KeyValueSpaces} does: extend it and say how one is made. */
+/**
+ * Contract tests that every {@link KeyValueSpaces} implementation must pass. Extend this class and
+ * implement the methods that open and close the engine.
+ */
 public abstract class KeyValueSpaceSuite {
     private KeyValueSpaces spaces;
     private KeyValueSpace space;
 
-    /** Spaces of an engine that has none. */
+    /** Opens an engine that has no spaces yet, and returns its {@code KeyValueSpaces}. */
     protected abstract KeyValueSpaces openEmpty() throws IOException;
 
-    /** Closes that engine and opens it over what it left; asked of persistent ones only. */
+    /** Closes the engine and reopens it on the same data. Called only for persistent engines. */
     protected abstract KeyValueSpaces reopen() throws IOException;
 
-    /** As {@link #reopen}, after the death of the process instead of a close. */
+    /**
+     * Reopens the engine like {@link #reopen}, but after a process kill instead of a clean close.
+     */
     protected abstract KeyValueSpaces reopenKilled() throws IOException;
 
     /** Closes the engine. */
@@ -272,7 +277,7 @@ public abstract class KeyValueSpaceSuite {
         assertThat(scan(space, "", null)).containsExactly("a=1");
     }
 
-    /** Whatever is lost is a tail of whole batches. */
+    /** A crash may lose only the most recent batches, and never part of a batch. */
     @Test
     void aCrashLeavesAPrefixOfWholeBatches() throws IOException {
         if (!spaces.persistent()) {

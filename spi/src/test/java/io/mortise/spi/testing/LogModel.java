@@ -22,11 +22,14 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Drives an engine at random beside a list of what it should hold: appends of all sizes and levels,
- * rounds, truncation, retention, deletion, levels that change, background work, disk failures,
- * kills and power losses in the middle of anything. After each the engine must hold all that it had
- * promised at the log's level, nothing that was never appended, and that in order. A violation is
- * an {@link AssertionError} that names seed and step.
+ * A model-based test that applies random operations to a storage engine and compares the engine
+ * with a model of the expected contents. The operations include appends of all sizes and durability
+ * levels, flush and force rounds, truncation, retention, deletion, durability changes and
+ * background work. Disk failures, process kills and power losses can interrupt any of them.
+ *
+ * <p>After each step, the engine must hold, in order, all data that was acknowledged at the log's
+ * durability level, and no data that was never appended. A violation throws an {@link
+ * AssertionError} that names the seed and the step.
  */
 public final class LogModel {
     private static final int LOGS = 6;
@@ -42,10 +45,10 @@ public final class LogModel {
     private boolean faulty;
     private @Nullable SimulatedFileLayer troubled;
 
-    /** Strongest first. */
+    /** The durability levels to use, strongest first. */
     private List<Durability> levels = List.of(Durability.DISK, Durability.OS, Durability.MEMORY);
 
-    /** A model that has done nothing yet. */
+    /** Creates a model with no logs in the engine yet. */
     public LogModel(EngineHarness harness, long seed) {
         this.harness = harness;
         this.seed = seed;
@@ -55,26 +58,26 @@ public final class LogModel {
         }
     }
 
-    /** Whether single operations of the disk fail now and then. */
+    /** Enables occasional failures of individual disk operations. */
     public LogModel faulty() {
         faulty = true;
         return this;
     }
 
-    /** What the engine gives; logs are of these levels only. */
+    /** Restricts the logs to the given durability levels, which are those the engine declares. */
     public LogModel levels(Set<Durability> declared) {
         levels = declared.stream().sorted(Comparator.reverseOrder()).toList();
         logs.forEach(log -> log.level = levels.getFirst());
         return this;
     }
 
-    /** Whether the disk meets other troubles now and then: short writes and none left. */
+    /** Enables occasional short writes and out-of-space errors on the given disk. */
     public LogModel troubled(SimulatedFileLayer disk) {
         troubled = disk;
         return this;
     }
 
-    /** Takes {@code steps} random steps, then checks everything once more after a power loss. */
+    /** Runs {@code steps} random steps, then simulates a power loss and checks all logs again. */
     public void run(int steps) throws IOException {
         restart(Loss.NONE);
         for (step = 0; step < steps; step++) {
@@ -93,7 +96,7 @@ public final class LogModel {
     private StorageEngine engine() {
         StorageEngine opened = engine;
         if (opened == null) {
-            throw new IllegalStateException("no engine");
+            throw new IllegalStateException("the engine is not open");
         }
         return opened;
     }
@@ -152,7 +155,7 @@ public final class LogModel {
     }
 
     private void closeEngine() throws IOException {
-        doing = "close of the engine";
+        doing = "closing the engine";
         Loss loss = Loss.NONE;
         try {
             engine().close();
@@ -167,7 +170,7 @@ public final class LogModel {
     private ModelLog any() throws IOException {
         ModelLog log = logs.get(random.nextInt(LOGS));
         if (log.storage == null) {
-            doing = "open of " + log.id;
+            doing = "opening log " + log.id;
             log.mayBeAbsent = !log.exists;
             log.exists = true;
             log.storage = engine().openLog(log.id, epoch, config(log));
@@ -180,12 +183,19 @@ public final class LogModel {
         return log;
     }
 
-    /** A log that failed aside, and was closed before anybody met that, has lost its round. */
+    /**
+     * Handles a log that failed in the background and was closed before any call reported the
+     * failure. Such a log may have lost its last round, but no acknowledged data.
+     */
     private void failedBeforeClose(ModelLog log, long end) {
         require(
                 end >= log.acknowledged && log.boundary(end),
                 log,
-                "ends at " + end + " once opened anew; " + log.acknowledged + " was promised");
+                "after reopening, the end offset is "
+                        + end
+                        + ", expected a batch boundary at or after "
+                        + log.acknowledged
+                        + ", the acknowledged end offset");
         log.cut(end);
     }
 
@@ -222,12 +232,15 @@ public final class LogModel {
         }
         ByteBuffer run = ByteBuffer.allocate(total);
         batches.forEach(run::put);
-        doing = "append of " + total + " bytes at " + base + " of " + log.id;
+        doing = "appending " + total + " bytes at offset " + base + " to log " + log.id;
         storage(log).append(epoch, base, next, run.flip());
         require(
                 storage(log).endOffset() == next,
                 log,
-                "the end is " + storage(log).endOffset() + ", not " + next);
+                "the end offset after an append is "
+                        + storage(log).endOffset()
+                        + ", expected "
+                        + next);
     }
 
     private int size() {
@@ -240,7 +253,7 @@ public final class LogModel {
     }
 
     private void endRound() throws IOException {
-        doing = "end of a round";
+        doing = "ending a round";
         engine().flush();
         flushed();
         if (random.nextInt(8) != 0) {
@@ -286,9 +299,9 @@ public final class LogModel {
         }
         long least = kept == 0 ? log.start : log.ends.get(kept - 1);
         long cut = kept < log.bases.size() ? Math.min(offset, log.bases.get(kept)) : offset;
-        doing = "truncation of " + log.id + " to " + offset;
+        doing = "truncating log " + log.id + " to offset " + offset;
         if (cut < log.start) {
-            return; // the batch that holds the start would go
+            return; // This would remove the batch that contains the start offset.
         }
         log.lower(least);
         storage(log).truncate(offset);
@@ -296,7 +309,12 @@ public final class LogModel {
         require(
                 end >= least && end <= cut,
                 log,
-                "truncated to " + end + ", not " + least + " to " + cut);
+                "the end offset after truncation is "
+                        + end
+                        + ", expected between "
+                        + least
+                        + " and "
+                        + cut);
         cut = end;
         log.cut(cut);
         log.written = Math.min(log.written, cut);
@@ -308,17 +326,17 @@ public final class LogModel {
             return;
         }
         long start = log.start + 1 + random.nextLong(log.acknowledged - log.start);
-        doing = "advance of the start of " + log.id + " to " + start;
+        doing = "advancing the start offset of log " + log.id + " to " + start;
         log.greatestStart = start;
         storage(log).advanceStart(start);
         log.start = start;
         require(
                 storage(log).startOffset() == start,
                 log,
-                "the start is " + storage(log).startOffset());
+                "advanceStart left the start offset at " + storage(log).startOffset());
     }
 
-    /** As compaction does: some batches of a range go, the others get other bytes. */
+    /** Simulates compaction: removes some batches of a range and rewrites the others. */
     private void replace() throws IOException {
         ModelLog log = any();
         int first = 0;
@@ -351,7 +369,7 @@ public final class LogModel {
         }
         long begin = log.bases.get(from);
         long end = log.ends.get(to - 1);
-        doing = "replacement of " + begin + " to " + end + " of " + log.id;
+        doing = "replacing offsets " + begin + " to " + end + " of log " + log.id;
         log.replaced = after;
         storage(log).replace(begin, end, fresh);
         log.take(after);
@@ -368,7 +386,7 @@ public final class LogModel {
     private void configure() throws IOException {
         ModelLog log = any();
         Durability level = levels.get(Math.max(0, random.nextInt(levels.size() + 1) - 1));
-        doing = "change of " + log.id + " to " + level;
+        doing = "changing the durability of log " + log.id + " to " + level;
         engine().flush();
         flushed();
         if (log.level == Durability.DISK && random.nextBoolean()) {
@@ -387,7 +405,7 @@ public final class LogModel {
 
     private void reopen() throws IOException {
         ModelLog log = any();
-        doing = "close of " + log.id;
+        doing = "closing log " + log.id;
         LogStorage storage = storage(log);
         log.storage = null;
         storage.close();
@@ -397,17 +415,20 @@ public final class LogModel {
 
     private void delete() throws IOException {
         ModelLog log = any();
-        doing = "deletion of " + log.id;
+        doing = "deleting log " + log.id;
         LogStorage storage = storage(log);
         log.storage = null;
         storage.close();
         log.mayBeAbsent = true;
         engine().deleteLog(log.id);
         log.forget();
-        require(!engine().logs().contains(log.id), log, "deleted, but listed");
+        require(
+                !engine().logs().contains(log.id),
+                log,
+                "logs() still lists the log after its deletion");
     }
 
-    /** One operation of the disk among the next ones fails. */
+    /** Makes one of the next disk operations fail, not counting reads. */
     private void failSoon() {
         int[] left = {random.nextInt(12)};
         harness.files()
@@ -420,7 +441,7 @@ public final class LogModel {
                         });
     }
 
-    /** Power or process go in the middle of something. */
+    /** Simulates a power loss or a process kill in the middle of an operation. */
     private void endAbruptly() throws IOException {
         Loss loss = random.nextBoolean() ? Loss.POWER : Loss.PROCESS;
         int[] left = {random.nextInt(30)};
@@ -428,7 +449,8 @@ public final class LogModel {
                 .faults(
                         (operation, path) -> {
                             if (left[0]-- <= 0) {
-                                throw new IOException("gone: " + operation + " of " + path);
+                                throw new IOException(
+                                        "simulated crash: " + operation + " of " + path);
                             }
                         });
         try {
@@ -438,7 +460,7 @@ public final class LogModel {
                 left[0] = Math.min(left[0], before - 1);
             }
         } catch (IOException gone) {
-            doing += ", then " + loss + " (" + gone.getMessage() + ")";
+            doing += ", then a crash of type " + loss + " (" + gone.getMessage() + ")";
         }
         restart(loss);
     }
@@ -459,7 +481,7 @@ public final class LogModel {
             require(
                     present || !log.exists || log.mayBeAbsent,
                     log,
-                    "lost with all it held after " + doing);
+                    "the log no longer exists after " + doing);
             if (present) {
                 reopened(
                         log,
@@ -473,12 +495,15 @@ public final class LogModel {
         }
     }
 
-    /** Opens a log, finds out what is left of it, and goes on from there. */
+    /**
+     * Reopens a log, checks its bounds and contents, and updates the model to the data that
+     * survived. The end offset must be at least {@code floor}.
+     */
     private void reopened(ModelLog log, long floor) throws IOException {
         LogStorage storage = engine().openLog(log.id, epoch, config(log));
         log.storage = storage;
-        boolean empty = storage.endOffset() == 0; // its creation failed, but was not undone
-        require(log.exists || empty, log, "there again after it was deleted, after " + doing);
+        boolean empty = storage.endOffset() == 0; // A failed creation may leave an empty log.
+        require(log.exists || empty, log, "the deleted log reappeared after " + doing);
         log.exists = true;
         log.mayBeAbsent = false;
         long start = storage.startOffset();
@@ -486,17 +511,17 @@ public final class LogModel {
         require(
                 start == log.start || start == log.greatestStart,
                 log,
-                "starts at " + start + ", not " + log.start + ", after " + doing);
+                "the start offset is " + start + ", expected " + log.start + ", after " + doing);
         require(
                 end >= floor && (end <= log.end || end == start) && log.boundary(end),
                 log,
-                "ends at "
+                "the end offset is "
                         + end
-                        + "; at least "
+                        + ", expected a batch boundary between "
                         + floor
-                        + " of "
+                        + " and "
                         + log.end
-                        + " was promised, after "
+                        + ", after "
                         + doing);
         log.start = start;
         log.greatestStart = start;
@@ -506,7 +531,10 @@ public final class LogModel {
         checkEither(log);
     }
 
-    /** A replacement that failed or met a loss has taken place, or has not. */
+    /**
+     * Checks the contents of a log. A replacement that failed or was interrupted by a crash must
+     * have been applied either completely or not at all.
+     */
     private void checkEither(ModelLog log) throws IOException {
         Replaced replaced = log.replaced;
         log.replaced = null;
@@ -518,11 +546,14 @@ public final class LogModel {
             }
             log.take(replaced);
             log.cut(log.end);
-            check(log, "if replaced, after " + doing);
+            check(log, "assuming that the replacement was applied, after " + doing);
         }
     }
 
-    /** The disk failed an operation: logs that refuse are opened anew, the others must be whole. */
+    /**
+     * Recovers from a failed disk operation. Logs that reject reads are reopened, and all other
+     * logs must be intact.
+     */
     private void recoverFrom(IOException failure) throws IOException {
         harness.files().faults((operation, path) -> {});
         trouble(0);
@@ -546,8 +577,11 @@ public final class LogModel {
             require(
                     storage.endOffset() == log.end,
                     log,
-                    "serves up to " + storage.endOffset() + " after " + doing);
-            log.replaced = null; // a log that goes on after it refused holds what it held
+                    "the log still serves reads, but has the wrong end offset "
+                            + storage.endOffset()
+                            + " after "
+                            + doing);
+            log.replaced = null; // A log that is still usable must be unchanged.
             log.start = storage.startOffset();
             log.greatestStart = log.start;
             check(log, "after " + doing);
@@ -561,7 +595,7 @@ public final class LogModel {
         reopened(log, acknowledged);
         log.durable = Math.min(durable, log.end);
         log.acknowledged =
-                Math.min(acknowledged, log.end); // opening a healthy log promises nothing new
+                Math.min(acknowledged, log.end); // Reopening does not acknowledge more data.
     }
 
     private static boolean serves(LogStorage storage) {
@@ -578,8 +612,11 @@ public final class LogModel {
         require(
                 storage.startOffset() == log.start,
                 log,
-                "starts at " + storage.startOffset() + " " + when);
-        require(storage.endOffset() == log.end, log, "ends at " + storage.endOffset() + " " + when);
+                "wrong start offset " + storage.startOffset() + " " + when);
+        require(
+                storage.endOffset() == log.end,
+                log,
+                "wrong end offset " + storage.endOffset() + " " + when);
         int at = 0;
         while (at < log.bases.size() && log.ends.get(at) <= log.start) {
             at++;
@@ -590,13 +627,19 @@ public final class LogModel {
             long limit = random.nextInt(4) == 0 ? next + 1 + random.nextInt(10) : Long.MAX_VALUE;
             try (LogSlice slice = read(storage, next, limit, maxBytes)) {
                 at = compare(log, slice, at, limit, when);
-                require(slice.nextOffset() > next, log, "gives nothing at " + next + " " + when);
+                require(
+                        slice.nextOffset() > next,
+                        log,
+                        "a read makes no progress at offset " + next + " " + when);
                 next = slice.nextOffset();
             }
         }
     }
 
-    /** At once where the log can, but not always: both ways give the same. */
+    /**
+     * Reads with {@code readIfReady} at even offsets if the log supports it, and with {@code read}
+     * otherwise. Both must return the same data.
+     */
     private static LogSlice read(LogStorage storage, long offset, long limit, int maxBytes)
             throws IOException {
         boolean even = (offset & 1) == 0;
@@ -612,7 +655,10 @@ public final class LogModel {
         ByteBuffer bytes = ByteBuffer.wrap(TestBatches.bytes(slice));
         int at = from;
         while (bytes.hasRemaining()) {
-            require(at < log.batches.size(), log, "invents batches past " + log.end + " " + when);
+            require(
+                    at < log.batches.size(),
+                    log,
+                    "a read returns batches beyond the end offset " + log.end + " " + when);
             byte[] expected = log.batches.get(at);
             boolean same =
                     bytes.remaining() >= expected.length
@@ -621,17 +667,20 @@ public final class LogModel {
             require(
                     same,
                     log,
-                    "differs at offset "
+                    "the batch differs from the expected bytes at offset "
                             + log.bases.get(at)
-                            + ", where a batch of "
+                            + ": found length "
                             + bytes.getInt(bytes.position() + 8)
-                            + " bytes from "
+                            + " and base offset "
                             + bytes.getLong(bytes.position())
-                            + " is and one of "
+                            + ", expected length "
                             + (expected.length - 12)
-                            + " should be, "
+                            + ", "
                             + when);
-            require(log.bases.get(at) < limit, log, "passes the limit " + limit + " " + when);
+            require(
+                    log.bases.get(at) < limit,
+                    log,
+                    "a read returns a batch at or beyond its limit " + limit + " " + when);
             bytes.position(bytes.position() + expected.length);
             at++;
         }
@@ -641,7 +690,7 @@ public final class LogModel {
         require(
                 slice.nextOffset() >= least && slice.nextOffset() <= most && !skips,
                 log,
-                "miscounts " + when);
+                "a slice has the wrong next offset or omits batches " + when);
         return at;
     }
 

@@ -32,19 +32,19 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** What every engine does, whatever it keeps its logs on. */
+/** Contract tests that every storage engine must pass, regardless of its storage medium. */
 public abstract class LogStorageSuite {
     protected static final int EPOCH = 3;
 
     protected StorageEngine engine;
 
-    /** An engine without logs. */
+    /** Opens an engine that has no logs. */
     protected abstract StorageEngine openEmpty() throws IOException;
 
-    /** A level that the engine gives, at which this suite runs. */
+    /** Returns the durability level at which this suite runs. The engine must support it. */
     protected abstract Durability level();
 
-    /** Time for what the engine does aside; nothing for one that does nothing. */
+    /** Runs the engine's pending background tasks. The default implementation does nothing. */
     protected void runAside() {}
 
     @BeforeEach
@@ -54,22 +54,22 @@ public abstract class LogStorageSuite {
 
     @AfterEach
     void closeEngine() throws IOException {
-        if (engine != null) { // a subclass may skip a test before it opens one
+        if (engine != null) { // A subclass may skip a test before an engine is opened.
             engine.close();
         }
     }
 
-    /** A log's name. */
+    /** Returns the log ID for a number. */
     protected static LogId logId(int number) {
         return new LogId(TenantId.DEFAULT, new TopicId(new UUID(77, number)), number, number % 16);
     }
 
-    /** Opens with small extents, so that tests cross them. */
+    /** Opens a log with small extents, so that tests cross extent boundaries. */
     protected LogStorage open(LogId id) throws IOException {
         return engine.openLog(id, EPOCH, new LogConfig(level(), 10_000, 0));
     }
 
-    /** Ends a round. */
+    /** Ends a round: flushes and forces the engine, then runs its background tasks. */
     protected void complete() throws IOException {
         engine.flush();
         engine.force();

@@ -20,7 +20,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Users and rules of one node that never restarts. Credentials are {@code plain:PASSWORD}. */
+/**
+ * An in-memory store of users and access rules for a single node. Credentials have the form {@code
+ * plain:PASSWORD}.
+ */
 public final class MemoryAccessControl implements AccessControl {
     private final Set<AccessRule> rules = new LinkedHashSet<>();
     private final MemoryUsers users = new MemoryUsers();

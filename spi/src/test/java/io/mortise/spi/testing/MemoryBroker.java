@@ -41,8 +41,10 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
- * A broker of one node in memory, as a protocol sees it: everything may be declared, everybody is
- * who they say and may do everything, and messages go to queues, not to logs. Time stands still.
+ * An in-memory, single-node broker for testing protocol plugins. It accepts every declaration,
+ * authenticates every client under the name it gives, and allows every operation. Messages are
+ * routed to queues and are not stored in logs. The broker uses a fake clock, which does not advance
+ * by itself.
  */
 public final class MemoryBroker implements ProtocolContext, Broker, Messages, Security {
     private boolean starting;
@@ -55,7 +57,7 @@ public final class MemoryBroker implements ProtocolContext, Broker, Messages, Se
     private final FakeClock clock = new FakeClock();
     private final FakeScheduler scheduler = new FakeScheduler(clock);
 
-    /** Where messages went since the last call. */
+    /** Returns the addresses of the messages published since the last call. */
     public synchronized List<String> published() {
         List<String> all = List.copyOf(published);
         published.clear();
@@ -119,7 +121,7 @@ public final class MemoryBroker implements ProtocolContext, Broker, Messages, Se
 
     @Override
     public Registration listen(ListenerSpec spec, ConnectionAcceptor acceptor) {
-        throw new UnsupportedOperationException("nobody connects");
+        throw new UnsupportedOperationException("MemoryBroker does not support listeners");
     }
 
     @Override
@@ -159,7 +161,7 @@ public final class MemoryBroker implements ProtocolContext, Broker, Messages, Se
 
     @Override
     public Sessions sessions() {
-        throw new UnsupportedOperationException("nobody publishes");
+        throw new UnsupportedOperationException("MemoryBroker does not support sessions");
     }
 
     @Override
@@ -176,14 +178,14 @@ public final class MemoryBroker implements ProtocolContext, Broker, Messages, Se
         return new MemoryPublisher(principal.tenant());
     }
 
-    /** While this is true, no publisher can be opened. */
+    /** Simulates a broker that is starting. While the value is true, opening a publisher fails. */
     public void starting(boolean value) {
         starting = value;
     }
 
     @Override
     public MessageReader read(Partition partition, long offset, Executor loop, Listener listener) {
-        throw new UnsupportedOperationException("nobody reads");
+        throw new UnsupportedOperationException("MemoryBroker does not support reading partitions");
     }
 
     @Override
@@ -208,7 +210,7 @@ public final class MemoryBroker implements ProtocolContext, Broker, Messages, Se
 
     @Override
     public CompletionStage<ProducerIdBlock> allocateProducerIds() {
-        throw new UnsupportedOperationException("nobody publishes");
+        throw new UnsupportedOperationException("MemoryBroker does not allocate producer IDs");
     }
 
     @Override

@@ -12,7 +12,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** One consumer of a {@link MemoryQueue}. On its loop, but where the queue asks. */
+/**
+ * A consumer of a {@link MemoryQueue}. Its methods run on the consumer's event loop, except for
+ * those that the queue calls.
+ */
 final class MemoryConsumer implements QueueConsumer {
     private final MemoryQueue queue;
     private final ConsumerSpec spec;
@@ -41,7 +44,7 @@ final class MemoryConsumer implements QueueConsumer {
         return unsettled.size();
     }
 
-    /** There may be something for it. */
+    /** Schedules a delivery attempt on the event loop, because a message may be available. */
     void look() {
         spec.loop().execute(this::deliver);
     }
@@ -58,7 +61,7 @@ final class MemoryConsumer implements QueueConsumer {
         }
     }
 
-    /** Whether the listener takes a message. */
+    /** Offers a message to the listener, and returns true if the listener accepts it. */
     boolean take(MemoryMessage message) {
         long tag = tags + 1;
         boolean taken = listener.deliver(message.to(tag));
@@ -107,7 +110,7 @@ final class MemoryConsumer implements QueueConsumer {
 
     @Override
     public void renew(long tag, long millis) {
-        // Nothing is ever overdue.
+        // Deliveries never time out in this fake.
     }
 
     @Override
@@ -145,7 +148,7 @@ final class MemoryConsumer implements QueueConsumer {
         List.copyOf(unsettled.keySet()).forEach(this::release);
     }
 
-    /** The queue is gone. */
+    /** Notifies the listener that the queue was deleted. */
     void closed(Refusal reason) {
         ended = true;
         unsettled.clear();

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Definitions of one node that never restarts. */
+/** An in-memory store of definitions for a single node. */
 public final class MemoryDefinitions implements Definitions {
     private final Map<String, String> texts = new HashMap<>();
     private final List<Listener> listeners = new ArrayList<>();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** A message in a {@link MemoryQueue}, in the order of its arrival. */
+/** A message in a {@link MemoryQueue}. Messages are ordered by arrival. */
 final class MemoryMessage implements StoredMessage, Comparable<MemoryMessage> {
     private final long number;
     private final Address address;
@@ -29,7 +29,9 @@ final class MemoryMessage implements StoredMessage, Comparable<MemoryMessage> {
     private @Nullable DeathReason death;
 
     /**
-     * @param message borrowed
+     * Creates a copy of a published message.
+     *
+     * @param message borrowed; the caller keeps ownership of the payload
      */
     MemoryMessage(long number, Message message) {
         this.number = number;
@@ -73,7 +75,8 @@ final class MemoryMessage implements StoredMessage, Comparable<MemoryMessage> {
 
         @Override
         public Delivery message() {
-            throw new UnsupportedOperationException("it has no sessions");
+            throw new UnsupportedOperationException(
+                    "MemoryMessage does not support session deliveries");
         }
     }
 

@@ -25,8 +25,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * A queue in memory: first in, first out, to its consumers in turn. Of its options it knows only
- * whether dead letters are kept.
+ * An in-memory FIFO queue that delivers to its consumers in round-robin order. The only queue
+ * option that it honours is whether dead letters are kept.
  */
 public final class MemoryQueue implements Queue {
     private final List<QueueFilter> filters = new ArrayList<>();
@@ -41,18 +41,18 @@ public final class MemoryQueue implements Queue {
         this.spec = spec;
     }
 
-    /** Has somebody told when it is deleted. */
+    /** Sets the callback that runs when the queue is deleted. */
     synchronized void onDelete(Runnable told) {
         deleted = told;
     }
 
-    /** Gives it a message, whatever its filters say. */
+    /** Adds a message to the queue, ignoring the queue's filters. */
     public synchronized void add(Message message) {
         ready.add(new MemoryMessage(arrived++, message));
         offer();
     }
 
-    /** Has it so many dead letters, and no others. */
+    /** Replaces the queue's dead letters with the given number of empty messages. */
     public synchronized void dead(int letters) {
         dead.clear();
         for (int i = 0; i < letters; i++) {
@@ -70,7 +70,7 @@ public final class MemoryQueue implements Queue {
         }
     }
 
-    /** A consumer has a message no more; it is ready again, dead, or gone. */
+    /** Settles a delivered message by requeuing it, dead-lettering it or discarding it. */
     synchronized void settle(MemoryMessage message, boolean again, boolean dies) {
         if (again) {
             message.cameBack();
@@ -82,12 +82,14 @@ public final class MemoryQueue implements Queue {
         offer();
     }
 
-    /** Has consumers look for messages: who got one waits until the others had their turn. */
+    /**
+     * Asks each consumer to attempt a delivery. The consumer that was served last is asked last.
+     */
     synchronized void offer() {
         List.copyOf(consumers).forEach(MemoryConsumer::look);
     }
 
-    /** Gives a consumer its next message, if it takes that. */
+    /** Offers the next message to a consumer, and returns true if the consumer accepts it. */
     synchronized boolean deliver(MemoryConsumer consumer) {
         TreeSet<MemoryMessage> source = consumer.isForDead() ? dead : ready;
         if (source.isEmpty() || !consumer.take(source.first())) {

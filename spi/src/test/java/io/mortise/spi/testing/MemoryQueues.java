@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** {@link MemoryQueue}s of one node that never restarts. */
+/** An in-memory registry of the {@link MemoryQueue}s of a single node. */
 public final class MemoryQueues implements Queues {
     private final Map<Key, MemoryQueue> all = new LinkedHashMap<>();
 
@@ -41,7 +41,7 @@ public final class MemoryQueues implements Queues {
         return CompletableFuture.completedFuture(new Declared(queue, true));
     }
 
-    /** Gives a message to every queue of a tenant with a filter that it matches. */
+    /** Adds a message to every queue of the tenant that has a matching filter. */
     synchronized void publish(TenantId tenant, Message message) {
         List<String> address = List.of(message.address().toString().split("/", -1));
         all.forEach(

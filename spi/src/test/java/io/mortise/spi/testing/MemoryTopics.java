@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Topics of one node that never restarts, without their logs. */
+/** An in-memory registry of the topics of a single node. The topics have no logs. */
 public final class MemoryTopics implements Topics {
     private final Map<TopicId, MemoryTopic> all = new LinkedHashMap<>();
 
@@ -143,7 +143,7 @@ public final class MemoryTopics implements Topics {
 
     @Override
     public CompletionStage<Void> addPartitions(TopicId id, int total) {
-        return refused(Reason.UNSUPPORTED, "partitions");
+        return refused(Reason.UNSUPPORTED, "MemoryTopics does not support adding partitions");
     }
 
     @Override

@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** What one log of a {@link LogModel} should hold. */
+/** The expected state of one log in a {@link LogModel}. */
 final class ModelLog {
-    /** What it holds instead, once a replacement took place. */
+    /** The expected contents of the log after a replacement. */
     record Replaced(List<byte[]> batches, List<Long> bases, List<Long> ends) {}
 
     final LogId id;
@@ -28,20 +28,23 @@ final class ModelLog {
     final List<Long> bases = new ArrayList<>();
     final List<Long> ends = new ArrayList<>();
 
-    /** What it holds if a replacement that failed took place; null if there was none. */
+    /**
+     * The expected contents if a pending or failed replacement was applied, or null if there is no
+     * such replacement.
+     */
     @Nullable Replaced replaced;
 
     long start;
     long greatestStart;
     long end;
 
-    /** The end promised at the log's level. */
+    /** The end offset that is acknowledged at the log's durability level. */
     long acknowledged;
 
-    /** The end handed to the operating system. */
+    /** The end offset of the data that was passed to the operating system. */
     long written;
 
-    /** The end promised to survive power loss. */
+    /** The end offset of the data that must survive a power loss. */
     long durable;
 
     ModelLog(int number) {
@@ -86,7 +89,7 @@ final class ModelLog {
         return offset == end || offset == start || offset == greatestStart || between(offset);
     }
 
-    /** Whether it lies in no batch. */
+    /** Returns true if the offset is not below the start offset and does not split a batch. */
     private boolean between(long offset) {
         for (int i = 0; i < bases.size(); i++) {
             if (bases.get(i) < offset && offset < ends.get(i)) {

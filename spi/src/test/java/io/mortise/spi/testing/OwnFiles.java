@@ -19,10 +19,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Real directories for an engine that writes its files by itself. The death of its process is a
- * copy of what the operating system holds of the directory: what the engine still has in memory is
- * not in it. A loss of power cannot be played, so nothing has to reach a device: where the machine
- * has files in memory, these are such.
+ * Provides real directories for an engine that writes its files directly. A process kill is
+ * simulated by copying the directory, so data that the engine still buffers in memory is lost. A
+ * power loss cannot be simulated, so no data has to reach a device, and the directories are created
+ * in {@code /dev/shm} if that is writable.
  */
 final class OwnFiles {
     private static final Path MEMORY = Path.of("/dev/shm");
@@ -40,7 +40,7 @@ final class OwnFiles {
                             : Files.createTempDirectory("mortise-own-files");
             directory = Files.createDirectory(root.resolve("0"));
         } catch (IOException failure) {
-            throw new AssertionError("no temporary directory", failure);
+            throw new AssertionError("cannot create a temporary directory for the engine", failure);
         }
     }
 
@@ -48,17 +48,23 @@ final class OwnFiles {
         return directory;
     }
 
-    /** Who is to be told, at the end of a life, that it is over. */
+    /** Registers the engine to close at the next simulated kill or when the files are deleted. */
     void usedBy(AutoCloseable user) {
         engine = user;
     }
 
-    /** What an engine asks of names; its bytes go past this. */
+    /**
+     * Returns a file layer that lists, creates and deletes entries in the real directory. The
+     * engine reads and writes file contents directly, bypassing this layer.
+     */
     FileLayer names(FileLayer simulated) {
         return new Names(simulated, directory);
     }
 
-    /** The process dies: the next life begins with what was handed to the operating system. */
+    /**
+     * Simulates a process kill. The next engine starts with a copy of the data that was passed to
+     * the operating system.
+     */
     void kill() {
         try {
             Path next = root.resolve(Integer.toString(++lives));
@@ -67,11 +73,12 @@ final class OwnFiles {
             delete(directory);
             directory = next;
         } catch (IOException failure) {
-            throw new AssertionError("the directory cannot be copied", failure);
+            throw new AssertionError(
+                    "cannot copy the engine's directory to simulate a kill", failure);
         }
     }
 
-    /** Frees what the last engine holds; its complaints are of no interest. */
+    /** Closes the last engine to release its resources, and ignores any exception. */
     private void end() {
         AutoCloseable last = engine;
         engine = null;
@@ -79,7 +86,7 @@ final class OwnFiles {
             try {
                 last.close();
             } catch (Exception expected) {
-                // it was dead already
+                // The engine counts as killed, so a failure to close it does not matter.
             }
         }
     }
@@ -89,17 +96,20 @@ final class OwnFiles {
         try {
             delete(root);
         } catch (IOException failure) {
-            throw new AssertionError("the directory cannot be deleted", failure);
+            throw new AssertionError("cannot delete the engine's directory", failure);
         }
     }
 
-    /** Copies files at one moment: once more if background work of the engine changed any. */
+    /**
+     * Takes a consistent copy of a directory. Retries if the engine's background work changes a
+     * file during the copy.
+     */
     private static void copy(Path from, Path to) throws IOException {
         Map<Path, String> before = look(from);
         Map<Path, String> after = Map.of();
         for (int tries = 0; !before.equals(after); tries++) {
             if (tries == 100) {
-                throw new IOException("the files of an idle engine do not come to rest");
+                throw new IOException("the files of the idle engine keep changing");
             }
             delete(to);
             copyNow(from, to);
@@ -114,11 +124,11 @@ final class OwnFiles {
                 Files.copy(each, to.resolve(from.relativize(each).toString()));
             }
         } catch (NoSuchFileException | UncheckedIOException deletedMeanwhile) {
-            // what was looked at will differ
+            // The caller detects the change and retries.
         }
     }
 
-    /** Size and time of each file. */
+    /** Returns the size and modification time of each file. */
     private static Map<Path, String> look(Path directory) throws IOException {
         var seen = new TreeMap<Path, String>();
         try (Stream<Path> all = Files.walk(directory)) {
@@ -143,7 +153,10 @@ final class OwnFiles {
         }
     }
 
-    /** Names are real; files of this layer are simulated still. */
+    /**
+     * A file layer whose directory operations use the real directory. Files opened through it are
+     * still simulated.
+     */
     private static final class Names extends ForwardingFileLayer {
         private final Path directory;
 

@@ -28,7 +28,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** What every engine does when batches are replaced, and how it serves a log with gaps. */
+/**
+ * Contract tests for replacing batches and for reading a log that has offset gaps. Every storage
+ * engine must pass them.
+ */
 public abstract class ReplaceSuite {
     private static final int EPOCH = 3;
     private static final int RECORDS = 5;
@@ -37,13 +40,13 @@ public abstract class ReplaceSuite {
     private StorageEngine engine;
     private LogStorage log;
 
-    /** An engine without logs. */
+    /** Opens an engine that has no logs. */
     protected abstract StorageEngine openEmpty() throws IOException;
 
-    /** A level that the engine gives, at which this suite runs. */
+    /** Returns the durability level at which this suite runs. The engine must support it. */
     protected abstract Durability level();
 
-    /** Time for what the engine does aside; nothing for one that does nothing. */
+    /** Runs the engine's pending background tasks. The default implementation does nothing. */
     protected void runAside() {}
 
     @BeforeEach
@@ -54,7 +57,7 @@ public abstract class ReplaceSuite {
 
     @AfterEach
     void close() throws IOException {
-        if (engine != null) { // a subclass may skip a test before it opens one
+        if (engine != null) { // A subclass may skip a test before an engine is opened.
             engine.close();
         }
     }
@@ -80,7 +83,7 @@ public abstract class ReplaceSuite {
         runAside();
     }
 
-    /** Keeps one batch in {@code every} of the range, none for 0. */
+    /** Compacts a range by keeping one in {@code every} batches, or none if {@code every} is 0. */
     private void compact(long from, long to, int every) throws IOException {
         var kept = new TreeMap<Long, ByteBuffer>();
         int seen = 0;
@@ -96,13 +99,18 @@ public abstract class ReplaceSuite {
         model.putAll(kept);
     }
 
-    /** From every offset the log serves the next batch of the model and those behind it. */
+    /**
+     * Checks that a read from every offset returns the model's next batch, and that reading the
+     * whole log returns all batches.
+     */
     private void verify() throws IOException {
         for (long offset = log.startOffset(); offset <= log.endOffset(); offset++) {
             ByteBuffer holds = nextFrom(offset);
             try (LogSlice slice = log.read(offset, Long.MAX_VALUE, 1)) {
                 if (holds == null) {
-                    assertThat(slice.sizeInBytes()).as("at %d", offset).isZero();
+                    assertThat(slice.sizeInBytes())
+                            .as("size of the slice read at offset %d", offset)
+                            .isZero();
                     assertThat(slice.nextOffset()).isEqualTo(log.endOffset());
                 } else {
                     assertThat(TestBatches.bytes(slice)).isEqualTo(TestBatches.bytes(holds));

@@ -11,41 +11,41 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * A disk on which things go wrong, each kind only after it was switched on, all drawn from one
- * seed: the same calls in the same order meet the same troubles. Any thread; a crash leaves the
- * switches as they are.
+ * A simulated disk that injects faults. Each kind of fault is off until a test enables it. All
+ * faults derive from one seed, so the same calls in the same order produce the same faults. A crash
+ * does not change which faults are enabled. Thread-safe.
  */
 public final class SimulatedFileLayer extends VolatileFileLayer {
-    /** What may go wrong while the power is on. */
+    /** The kinds of fault that can be injected while the disk is running. */
     public enum Trouble {
-        /** An operation fails and has done nothing (EIO). */
+        /** An operation fails without any effect (EIO). */
         IO_ERROR,
-        /** A write fails for want of room and has done nothing (ENOSPC). */
+        /** A write fails without any effect because the disk is full (ENOSPC). */
         NO_SPACE,
-        /** A write fails after a part of it. */
+        /** A write fails after only part of the data is written. */
         SHORT_WRITE,
-        /** An operation takes up to the longest time of {@link #slow}, on the fake clock. */
+        /** An operation advances the fake clock by up to the maximum set with {@link #slow}. */
         SLOW,
-        /** After a force, one bit of the file is another, on the medium too. */
+        /** After a force, one bit of the file is flipped, both in memory and on the medium. */
         BIT_FLIP,
-        /** A write goes to another sector of its file than the one it was meant for. */
+        /** A write goes to a random sector of its file instead of the intended position. */
         MISDIRECTED_WRITE,
         /**
-         * A force fails; what was to be forced is on the medium never, and for readers perhaps no
-         * longer.
+         * A force fails. The unforced data never reaches the medium, and readers may no longer see
+         * it.
          */
         FAILED_FORCE,
-        /** Sectors reach the medium before they are forced: harmless, but not for the careless. */
+        /** Sectors reach the medium before they are forced. A correct engine tolerates this. */
         EARLY_WRITE_BACK
     }
 
     /**
-     * A write that was carried out.
+     * A recorded write.
      *
-     * @param before what was there, zeros where the file was shorter
-     * @param after what was written
+     * @param before the previous contents of the range, with zeros beyond the end of the file
+     * @param after the bytes that were written
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     public record Write(String path, int position, byte[] before, byte[] after) {}
 
     private static final int SECTOR = 512;
@@ -58,50 +58,50 @@ public final class SimulatedFileLayer extends VolatileFileLayer {
     private FakeClock clock = new FakeClock();
     private long longestNanos;
 
-    /** A disk without troubles; a crash keeps a random part of what was not forced. */
+    /** Creates a disk with no faults enabled. A crash keeps a random part of the unforced data. */
     public SimulatedFileLayer(long seed) {
         super(seed);
         random = new Random(~seed);
     }
 
-    /** Switches a trouble on: so many of a thousand operations that it applies to meet it. */
+    /** Enables a fault with the given probability per thousand operations to which it applies. */
     public synchronized SimulatedFileLayer on(Trouble trouble, int chancePerMille) {
         perMille.put(trouble, chancePerMille);
         return this;
     }
 
-    /** Switches a trouble off. */
+    /** Disables a fault. */
     public synchronized SimulatedFileLayer off(Trouble trouble) {
         perMille.remove(trouble);
         return this;
     }
 
-    /** Switches all troubles off. */
+    /** Disables all faults. */
     public synchronized void calm() {
         perMille.clear();
     }
 
-    /** The clock that slow operations move, and by how much at most. */
+    /** Sets the clock that slow operations advance, and the maximum delay in nanoseconds. */
     public synchronized SimulatedFileLayer slow(FakeClock fakeClock, long greatestNanos) {
         clock = fakeClock;
         longestNanos = greatestNanos;
         return this;
     }
 
-    /** How often a trouble was met. */
+    /** Returns how many times a fault has been injected. */
     public synchronized int happened(Trouble trouble) {
         return happened.getOrDefault(trouble, 0);
     }
 
-    /** Keeps the last writes from now on, so many, for {@link #lastWrites}. */
+    /** Starts recording up to the given number of most recent writes for {@link #lastWrites}. */
     public synchronized SimulatedFileLayer keepWrites(int most) {
         keptWrites = most;
         return this;
     }
 
     /**
-     * The last writes, oldest first, also those that a crash has forgotten since: so that a test
-     * can have one of them gone elsewhere.
+     * Returns the recorded writes, oldest first, including those that a crash has since discarded.
+     * A test can use them to simulate that one of the writes was misdirected.
      */
     public synchronized List<Write> lastWrites() {
         return List.copyOf(lastWrites);

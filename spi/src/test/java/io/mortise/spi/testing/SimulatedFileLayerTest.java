@@ -20,7 +20,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Without troubles a file layer; with one, exactly that goes wrong, the same way each time. */
+/**
+ * Tests that the simulated disk is a correct file layer when no fault is enabled, and that each
+ * fault has exactly its documented effect and is reproducible.
+ */
 class SimulatedFileLayerTest extends FileLayerSuite {
     private final SimulatedFileLayer files = new SimulatedFileLayer(1);
 

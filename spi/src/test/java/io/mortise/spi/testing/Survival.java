@@ -4,31 +4,35 @@ package io.mortise.spi.testing;
 
 import java.util.Random;
 
-/** What a power loss leaves of all that was not forced. */
+/** Decides which unforced changes survive a simulated power loss. */
 public interface Survival {
-    /** Nothing of it. */
+    /** Discards all unforced changes. */
     Survival NOTHING = new Survival() {};
 
-    /** How many of {@code unforced} changes of names are kept, the oldest first. */
+    /**
+     * Returns how many of the {@code unforced} directory changes (creations, renames and deletions)
+     * survive, counted from the oldest.
+     */
     default int names(int unforced) {
         return 0;
     }
 
     /**
-     * Called for each file before its sectors.
+     * Decides the size of a file after the power loss. Called for each file before its sectors are
+     * decided.
      *
-     * @return the file's size, not more than the greater of the two
+     * @return the size in bytes, at most the greater of {@code forcedSize} and {@code size}
      */
     default int size(String path, int forcedSize, int size) {
         return forcedSize;
     }
 
-    /** Whether a 512-byte sector that was written and not forced reached the medium. */
+    /** Returns true if a 512-byte sector that was written but not forced reached the medium. */
     default boolean sector(String path, int sector) {
         return false;
     }
 
-    /** A random part of it, anew for each file. */
+    /** Returns a policy that keeps a random part of the unforced changes, chosen per file. */
     static Survival random(Random random) {
         return new Survival() {
             private int percent;

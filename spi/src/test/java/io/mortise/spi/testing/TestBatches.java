@@ -12,12 +12,13 @@ import java.util.Random;
 import java.util.zip.CRC32C;
 
 /**
- * Record batches for engines, which look at headers only: the records are noise under a true CRC.
+ * Creates and reads record batches for tests of storage engines. Engines inspect only batch
+ * headers, so the records are random bytes with a valid CRC.
  */
 public final class TestBatches {
     private TestBatches() {}
 
-    /** One stamped batch. */
+    /** Creates one batch with the given base offset and leader epoch. */
     public static ByteBuffer batch(
             long baseOffset,
             int leaderEpoch,
@@ -47,7 +48,7 @@ public final class TestBatches {
         return batch;
     }
 
-    /** Several one-record batches back to back. */
+    /** Creates consecutive batches of one record each in a single buffer. */
     public static ByteBuffer run(
             long baseOffset, int leaderEpoch, int batches, int recordBytes, long seed) {
         ByteBuffer run = ByteBuffer.allocate(batches * (BatchHeader.SIZE + recordBytes));
@@ -64,7 +65,7 @@ public final class TestBatches {
         return run.flip();
     }
 
-    /** Appends one batch at the log's end and returns it. */
+    /** Appends one batch at the end of the log and returns the batch. */
     public static ByteBuffer append(
             LogStorage log, int leaderEpoch, int records, int recordBytes, long seed)
             throws IOException {
@@ -74,14 +75,16 @@ public final class TestBatches {
         return batch;
     }
 
-    /** The bytes between position and limit. */
+    /** Returns a copy of the bytes between the buffer's position and limit. */
     public static byte[] bytes(ByteBuffer buffer) {
         byte[] bytes = new byte[buffer.remaining()];
         buffer.get(buffer.position(), bytes);
         return bytes;
     }
 
-    /** The bytes of a slice, whichever kind its parts are of; the slice stays open. */
+    /**
+     * Returns the bytes of all parts of a slice, in memory or in files. Does not close the slice.
+     */
     public static byte[] bytes(LogSlice slice) throws IOException {
         ByteBuffer all = ByteBuffer.allocate(slice.sizeInBytes());
         for (LogSlice.Part part : slice.parts()) {
@@ -89,9 +92,9 @@ public final class TestBatches {
         }
         if (all.hasRemaining()) {
             throw new IOException(
-                    "the parts hold "
+                    "the parts of the slice contain "
                             + all.position()
-                            + " bytes, the slice says "
+                            + " bytes, but sizeInBytes() returns "
                             + all.capacity());
         }
         return all.array();
@@ -105,21 +108,29 @@ public final class TestBatches {
                 int read = region.file().read(window, region.position());
                 if (read != region.length()) {
                     throw new IOException(
-                            "the region ends after " + read + " of " + region.length() + " bytes");
+                            "a file region of the slice ends after "
+                                    + read
+                                    + " of "
+                                    + region.length()
+                                    + " bytes");
                 }
                 target.position(target.position() + read);
             }
         }
     }
 
-    /** All bytes from {@code offset} to the end, by as many reads as it takes. */
+    /** Reads all bytes from {@code offset} to the end of the log, using as many reads as needed. */
     public static byte[] readAll(LogStorage log, long offset, int maxBytes) throws IOException {
         var all = new java.io.ByteArrayOutputStream();
         long next = offset;
         while (next < log.endOffset()) {
             try (LogSlice slice = log.read(next, Long.MAX_VALUE, maxBytes)) {
                 if (slice.nextOffset() <= next) {
-                    throw new IOException("no progress at " + next + " of " + log.endOffset());
+                    throw new IOException(
+                            "a read makes no progress at offset "
+                                    + next
+                                    + "; the end offset is "
+                                    + log.endOffset());
                 }
                 all.writeBytes(bytes(slice));
                 next = slice.nextOffset();

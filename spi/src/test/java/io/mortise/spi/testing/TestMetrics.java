@@ -11,23 +11,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 
-/** Metrics that a test can read back; labels are ignored. */
+/** A metrics registry whose values a test can read. Labels are ignored. */
 public final class TestMetrics implements Metrics {
     private final Map<String, Count> counters = new ConcurrentHashMap<>();
     private final Map<String, DoubleSupplier> gauges = new ConcurrentHashMap<>();
 
-    /** The counter's value, 0 if there is none. */
+    /** Returns the value of a counter, or 0 if the counter does not exist. */
     public long count(String name) {
         Count counter = counters.get(name);
         return counter == null ? 0 : counter.value();
     }
 
-    /** The gauge's present value, NaN if there is none. */
+    /** Returns the current value of a gauge, or NaN if the gauge does not exist. */
     public double gauge(String name) {
         return gauges.getOrDefault(name, () -> Double.NaN).getAsDouble();
     }
 
-    /** All counters and gauges, by name. */
+    /** Returns the values of all counters and gauges by name. */
     public Map<String, Double> values() {
         var values = new TreeMap<String, Double>();
         counters.forEach((name, counter) -> values.put(name, (double) counter.value()));

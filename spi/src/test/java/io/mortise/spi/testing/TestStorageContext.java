@@ -15,9 +15,9 @@ import java.util.Random;
 import java.util.random.RandomGenerator;
 
 /**
- * What a storage engine under test is given.
+ * The context that is passed to a storage engine under test.
  *
- * @param settings the engine's whole configuration: nothing fills in defaults here
+ * @param settings the complete configuration of the engine; no defaults are added
  */
 public record TestStorageContext(
         FileLayer files,
@@ -29,7 +29,7 @@ public record TestStorageContext(
         Optional<Path> directory)
         implements StorageContext {
 
-    /** Files that lie in no directory of the machine. */
+    /** Creates a context whose files are not backed by a real directory. */
     public TestStorageContext(
             FileLayer files,
             Map<String, String> settings,
@@ -40,13 +40,15 @@ public record TestStorageContext(
         this(files, settings, clock, scheduler, random, metrics, Optional.empty());
     }
 
-    /** The same, with a directory of the machine for who writes files by itself. */
+    /**
+     * Returns a copy of this context with a real directory, for engines that write files directly.
+     */
     public TestStorageContext in(Path where) {
         return new TestStorageContext(
                 files, settings, clock, scheduler, random, metrics, Optional.of(where));
     }
 
-    /** Fake time and the given files. */
+    /** Creates a context with the given files, a fake clock and a fake scheduler. */
     public static TestStorageContext over(
             FileLayer files,
             Map<String, String> settings,

@@ -8,8 +8,8 @@ import java.util.BitSet;
 import java.util.Random;
 
 /**
- * Content of one file of a {@link VolatileFileLayer}: what is seen, and what the medium has.
- * Guarded by the layer.
+ * The contents of one file in a {@link VolatileFileLayer}: both the bytes that readers see and the
+ * bytes on the medium. Guarded by the layer's monitor.
  */
 final class VolatileFile {
     private static final int SECTOR = 512;
@@ -65,11 +65,14 @@ final class VolatileFile {
                     medium,
                     size,
                     medium.length,
-                    (byte) 0); // a file system never shows what was cut off
+                    (byte) 0); // A file system never exposes truncated bytes.
         }
     }
 
-    /** As Linux does: what could not be written counts as clean, and no later force writes it. */
+    /**
+     * Simulates a failed force as Linux handles it: the dirty sectors are marked clean, so no later
+     * force writes them.
+     */
     void failForce() {
         dirty.clear();
     }
@@ -88,7 +91,7 @@ final class VolatileFile {
         dirty.clear();
     }
 
-    /** What was forced, and what is seen of it, once more. */
+    /** Returns an independent copy of the file, with both its forced and its unforced contents. */
     VolatileFile copy() {
         var copy = new VolatileFile();
         copy.seen = Arrays.copyOf(seen, size);
@@ -99,7 +102,7 @@ final class VolatileFile {
         return copy;
     }
 
-    /** Some dirty sectors reach the medium before anybody asks for it. */
+    /** Writes random dirty sectors to the medium without a force, as background write-back does. */
     void writeBack(Random random) {
         for (int sector = dirty.nextSetBit(0); sector >= 0; sector = dirty.nextSetBit(sector + 1)) {
             if (random.nextBoolean()) {
@@ -108,7 +111,10 @@ final class VolatileFile {
         }
     }
 
-    /** As {@link #failForce}, and part of what was lost is no longer seen either. */
+    /**
+     * Simulates a failed force like {@link #failForce}, and also reverts random dirty sectors, so
+     * that readers no longer see their new contents.
+     */
     void dropDirty(Random random) {
         for (int sector = dirty.nextSetBit(0); sector >= 0; sector = dirty.nextSetBit(sector + 1)) {
             if (random.nextBoolean()) {
@@ -130,12 +136,12 @@ final class VolatileFile {
         }
     }
 
-    /** All bytes that are seen. */
+    /** Returns a copy of the contents that readers see. */
     byte[] bytes() {
         return Arrays.copyOf(seen, size);
     }
 
-    /** Puts bytes there on the medium and in memory, as no write does. */
+    /** Corrupts the file by overwriting bytes both in memory and on the medium. */
     void damage(int position, byte[] bytes) {
         int length = Math.min(bytes.length, size - position);
         System.arraycopy(bytes, 0, seen, position, length);

@@ -23,13 +23,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Files in memory that forget, at {@link #crash}, every byte, size, creation, rename and deletion
- * that was not forced. Made with a seed, a crash keeps instead a random part of it: any 512-byte
- * sectors, and the names as they were after any prefix of the unforced changes, as a journaling
- * file system does. Any thread.
+ * An in-memory file layer that simulates power loss. {@link #crash} discards every write, size
+ * change, creation, rename and deletion that was not forced.
+ *
+ * <p>If the layer is created with a seed, a crash instead keeps a random part of the unforced
+ * changes, as a journaling file system does: any subset of the 512-byte sectors, and any prefix of
+ * the directory changes. Thread-safe.
  */
 public sealed class VolatileFileLayer implements FileLayer permits SimulatedFileLayer {
-    /** What a {@link Faults} hook is asked about. */
+    /** The operations that a {@link Faults} hook can intercept. */
     public enum Operation {
         OPEN,
         READ,
@@ -42,7 +44,7 @@ public sealed class VolatileFileLayer implements FileLayer permits SimulatedFile
         CREATE_DIRECTORY
     }
 
-    /** Called before an operation, which fails with what this throws. */
+    /** A hook that is called before each operation. If the hook throws, the operation fails. */
     @FunctionalInterface
     public interface Faults {
         void before(Operation operation, String path) throws IOException;
@@ -63,25 +65,25 @@ public sealed class VolatileFileLayer implements FileLayer permits SimulatedFile
     private int openFiles;
     int incarnation;
 
-    /** A crash forgets all that was not forced. */
+    /** Creates a layer in which a crash discards all unforced changes. */
     public VolatileFileLayer() {
         random = null;
     }
 
-    /** A crash keeps a random part of what was not forced. */
+    /** Creates a layer in which a crash keeps a random part of the unforced changes. */
     public VolatileFileLayer(long seed) {
         random = new Random(seed);
     }
 
     /**
-     * The power fails and returns: open files are dead, locks free, what was not forced is
-     * forgotten.
+     * Simulates a power loss and restart. Open files become unusable, locks are released, and
+     * unforced changes are lost, except for a random part if the layer has a seed.
      */
     public synchronized void crash() {
         crash(random == null ? Survival.NOTHING : Survival.random(random));
     }
 
-    /** As {@link #crash()}, with a say in what is kept of what was not forced. */
+    /** Simulates a power loss like {@link #crash()}, with control over which changes survive. */
     public synchronized void crash(Survival survival) {
         killProcess();
         unforced.subList(0, survival.names(unforced.size())).forEach(this::makeDurable);
@@ -98,8 +100,8 @@ public sealed class VolatileFileLayer implements FileLayer permits SimulatedFile
     }
 
     /**
-     * The process dies, the machine does not: open files are dead, locks free, nothing is
-     * forgotten.
+     * Simulates a process kill. Open files become unusable and locks are released, but no data is
+     * lost.
      */
     public synchronized void killProcess() {
         incarnation++;
@@ -108,47 +110,54 @@ public sealed class VolatileFileLayer implements FileLayer permits SimulatedFile
         faults = (operation, path) -> {};
     }
 
-    /** Asks {@code hook} before every operation; a crash ends that. */
+    /** Installs a hook that is called before every operation, until the next crash or kill. */
     public synchronized void faults(Faults hook) {
         faults = hook;
     }
 
-    /** Writes beyond this many bytes in all files fail as a full disk does. */
+    /** Sets the maximum total size of all files. Writes that exceed it fail as on a full disk. */
     public synchronized void capacityBytes(long bytes) {
         capacityBytes = bytes;
     }
 
-    /** Forces of files so far. */
+    /** Returns the number of times that any file has been forced. */
     public synchronized long forces() {
         return forces;
     }
 
-    /** Turns one bit, on the medium and in memory. */
+    /** Flips one bit of a file, both in memory and on the medium. */
     public synchronized void flipBit(String path, long position, int bit) throws IOException {
         file(path).flipBit((int) position, bit);
     }
 
-    /** All files, by path. */
+    /** Returns the paths of all files in sorted order. */
     public synchronized List<String> files() {
         return List.copyOf(names.keySet());
     }
 
-    /** Files opened and not closed since the last crash. */
+    /**
+     * Returns the number of files that were opened since the last crash or kill and are still open.
+     */
     public synchronized int openFiles() {
         return openFiles;
     }
 
-    /** All bytes of a file, as a reader sees them. */
+    /** Returns the contents of a file as a reader sees them. */
     public synchronized byte[] bytes(String path) throws IOException {
         return file(path).bytes();
     }
 
-    /** Puts bytes into a file, on the medium and in memory, as a stray write of the disk does. */
+    /**
+     * Overwrites bytes of a file in memory and on the medium, as a misdirected disk write would.
+     */
     public synchronized void damage(String path, long position, byte[] bytes) throws IOException {
         file(path).damage((int) position, bytes);
     }
 
-    /** Takes over the files of another layer, with what is not forced of them; none is open. */
+    /**
+     * Copies the files of another layer into this one, including their unforced changes. Open file
+     * handles are not copied.
+     */
     public synchronized void takeOver(VolatileFileLayer from) {
         var copies = new HashMap<VolatileFile, VolatileFile>();
         directories.addAll(from.directories);
@@ -164,7 +173,7 @@ public sealed class VolatileFileLayer implements FileLayer permits SimulatedFile
         return copies.computeIfAbsent(file, VolatileFile::copy);
     }
 
-    /** Bytes of all files. */
+    /** Returns the total size of all files in bytes. */
     public synchronized long usedBytes() {
         long used = 0;
         for (VolatileFile file : names.values()) {
@@ -323,7 +332,7 @@ public sealed class VolatileFileLayer implements FileLayer permits SimulatedFile
         faults.before(operation, path);
     }
 
-    /** Refuses growth beyond the capacity, as ENOSPC. */
+    /** Fails with an out-of-space error (ENOSPC) if the growth would exceed the capacity. */
     void requireRoom(String path, long growth) throws IOException {
         // Counting the used bytes visits every file, so it is skipped if there is no limit.
         if (growth > 0 && capacityBytes != Long.MAX_VALUE && growth > usableBytes()) {
@@ -385,7 +394,7 @@ public sealed class VolatileFileLayer implements FileLayer permits SimulatedFile
         for (String name : path.split("/", -1)) {
             if (name.isEmpty() || name.equals(".") || name.equals("..")) {
                 throw new IllegalArgumentException(
-                        "path '" + path + "' is not plain names joined by '/'");
+                        "path '" + path + "' must consist of plain names separated by '/'");
             }
         }
     }

@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The volatile layer is a file layer, and forgets what a power loss forgets. */
+/** Tests that the volatile layer is a correct file layer and loses unforced data in a crash. */
 class VolatileFileLayerTest extends FileLayerSuite {
     private final VolatileFileLayer files = new VolatileFileLayer();
 

@@ -13,7 +13,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.NonWritableChannelException;
 
-/** A file opened in a {@link VolatileFileLayer}; dead after a crash. */
+/** An open file of a {@link VolatileFileLayer}. It is unusable after a crash or a kill. */
 final class VolatileHandle implements StorageFile {
     private final VolatileFileLayer layer;
     private final VolatileFile file;
@@ -123,7 +123,7 @@ final class VolatileHandle implements StorageFile {
             throw new ClosedChannelException();
         }
         if (incarnation != layer.incarnation) {
-            throw new IOException("'" + path + "' was open when the process died");
+            throw new IOException("'" + path + "' was opened before a simulated crash or kill");
         }
     }
 

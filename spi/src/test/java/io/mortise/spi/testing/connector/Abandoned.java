@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.testing.connector;
 
-/** Behind which step a broker died. */
+/** The last step that a task completes before a simulated broker crash. */
 enum Abandoned {
     START,
-    /** Records were put, or polled. */
+    /** Records were passed to the sink or polled from the source. */
     RECORDS,
     FLUSH,
     COMMIT

@@ -12,7 +12,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
-/** What is logged at INFO and above until it is closed. */
+/** Captures {@code java.util.logging} output at level INFO and above until it is closed. */
 final class CapturedLog extends Handler implements AutoCloseable {
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
     private final SimpleFormatter formatter = new SimpleFormatter();
@@ -36,7 +36,7 @@ final class CapturedLog extends Handler implements AutoCloseable {
 
     @Override
     public void flush() {
-        // nothing is held back
+        // This handler does not buffer output.
     }
 
     @Override

@@ -25,34 +25,37 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
-/** What sinks and sources have in common. */
+/** The compatibility tests and helper methods that sinks and sources share. */
 abstract class ConnectorTck {
     private static final AtomicLong NUMBERS = new AtomicLong(1);
     private static final long NUMBERS_OF_A_TEST = 1_000_000;
     private static final Pattern NAME = Pattern.compile("[a-z0-9*][A-Za-z0-9.*_-]*");
     private static final List<String> SECRETS = List.of("password", "secret", "token", "private");
 
-    /** For what stands in for a secret: nobody else writes this. */
+    /** A distinctive value for secret settings, so that a leak can be found in messages. */
     private static final String MARK = "mortise-kit-secret";
 
     private final long first = NUMBERS.getAndAdd(NUMBERS_OF_A_TEST);
 
-    /** The connector under test. */
+    /** Returns the connector under test. */
     protected abstract Connector connector();
 
-    /** What a user writes to have it work; asked in each test, once the other system is there. */
+    /**
+     * Returns valid settings for the connector, as a user would write them. Called in each test,
+     * after the external system has been set up.
+     */
     protected abstract Map<String, String> settings() throws Exception;
 
     /**
-     * Makes the other system fail: stops it, pauses it, or takes away what the connector needs.
-     * {@link #back} follows.
+     * Makes the external system unavailable, for example by stopping it, pausing it or removing a
+     * resource that the connector needs. The kit calls {@link #back} afterwards.
      */
     protected abstract void away() throws Exception;
 
-    /** Brings it back with all that it had. */
+    /** Makes the external system available again, with all of its previous data. */
     protected abstract void back() throws Exception;
 
-    /** How long the other system may take for what it is asked. */
+    /** Returns the maximum time to wait for the external system. The default is 30 seconds. */
     protected Duration patience() {
         return Duration.ofSeconds(30);
     }
@@ -67,7 +70,7 @@ abstract class ConnectorTck {
         harness.away(false);
     }
 
-    /** Of this test alone, and different in each. */
+    /** Returns the first record number of this test. Each test has its own range of numbers. */
     final long first() {
         return first;
     }
@@ -76,15 +79,15 @@ abstract class ConnectorTck {
         return number >= first && number < first + NUMBERS_OF_A_TEST;
     }
 
-    /** A connector's name that no other test has. */
+    /** Returns a connector name that no other test uses. */
     final String name() {
         return "kit-" + first;
     }
 
-    /** A task in surroundings of its own, for what no record is needed for. */
+    /** Creates a separate harness, for tests that do not need records. */
     abstract TaskHarness harness(Map<String, String> settings);
 
-    /** Starts a task, and closes it whatever comes of it. */
+    /** Starts a task and then closes it, even if the start fails. */
     abstract void startOnce(TaskHarness harness) throws Exception;
 
     @Test
@@ -95,20 +98,22 @@ abstract class ConnectorTck {
         for (Setting setting : connector().settings()) {
             String name = setting.name();
             assertThat(name).as("name of a setting").matches(NAME);
-            assertThat(names.add(name)).as("%s is there once", name).isTrue();
-            assertThat(setting.doc()).as("doc of %s", name).isNotBlank();
+            assertThat(names.add(name)).as("setting %s must be declared only once", name).isTrue();
+            assertThat(setting.doc()).as("documentation of setting %s", name).isNotBlank();
             String value = setting.defaultValue();
             assertThat(value == null || SettingChecks.fits(setting, value))
-                    .as("%s allows its default, %s", name, value)
+                    .as("setting %s must allow its own default value %s", name, value)
                     .isTrue();
             assertThat(setting.secret() || !soundsSecret(setting))
-                    .as("%s is hidden()", name)
+                    .as("setting %s looks like a secret and must be declared hidden()", name)
                     .isTrue();
         }
         for (Setting setting : connector().settings()) {
             String condition = setting.condition();
             assertThat(condition == null || names.contains(condition.split("=", 2)[0]))
-                    .as("%s depends on a setting that there is: %s", setting.name(), condition)
+                    .as(
+                            "the condition of setting %s must refer to a declared setting: %s",
+                            setting.name(), condition)
                     .isTrue();
         }
     }
@@ -123,13 +128,20 @@ abstract class ConnectorTck {
     @Test
     final void takesTheSettingsOfAUser() throws Exception {
         assertThat(SettingChecks.faults(connector().settings(), settings()))
-                .as("what the broker says to settings()")
+                .as("faults that the broker finds in the test's settings()")
                 .isEmpty();
-        assertThat(connector().validate(complete(settings()))).as("validate").isEmpty();
-        assertThat(connector().guarantee(complete(settings()))).as("guarantee").isNotNull();
+        assertThat(connector().validate(complete(settings())))
+                .as("faults returned by validate()")
+                .isEmpty();
+        assertThat(connector().guarantee(complete(settings())))
+                .as("result of guarantee()")
+                .isNotNull();
     }
 
-    /** What each setting allows by itself may come together in any way. */
+    /**
+     * Checks that {@code validate} does not throw for unusual values that pass the checks of the
+     * individual setting, and that every fault has a message.
+     */
     @Test
     final void answersOddSettingsWithFaults() throws Exception {
         Set<String> names = new TreeSet<>();
@@ -144,7 +156,7 @@ abstract class ConnectorTck {
                     changed.put(setting.name(), odd);
                     List<SettingFault> faults = connector().validate(complete(changed));
                     assertThat(faults)
-                            .as("faults of %s = '%s'", setting.name(), odd)
+                            .as("faults returned by validate() for %s = '%s'", setting.name(), odd)
                             .allSatisfy(fault -> assertThat(fault.message()).isNotBlank());
                 }
             }
@@ -184,7 +196,9 @@ abstract class ConnectorTck {
             work.run();
         } catch (Exception failure) {
             for (Throwable at = failure; at != null; at = at.getCause()) {
-                assertThat(at.toString()).as("message of a failure").doesNotContain(MARK);
+                assertThat(at.toString())
+                        .as("exception messages must not contain secrets")
+                        .doesNotContain(MARK);
             }
         }
     }
@@ -196,7 +210,9 @@ abstract class ConnectorTck {
             away(harness);
             try {
                 Exception failure = failure(harness::test);
-                assertThat(failure).as("test() while the other system is away").isNotNull();
+                assertThat(failure)
+                        .as("test() must throw while the external system is unavailable")
+                        .isNotNull();
                 assertThat(failure).message().isNotBlank();
             } finally {
                 back(harness);
@@ -225,7 +241,9 @@ abstract class ConnectorTck {
             harness.test();
             harness.awaitNoThreads();
         }
-        assertThat(registered()).as("drivers and MBeans after close").isSubsetOf(before);
+        assertThat(registered())
+                .as("a closed task must not leave JDBC drivers or MBeans registered")
+                .isSubsetOf(before);
     }
 
     private static Set<String> registered() {

@@ -12,13 +12,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What the broker makes of settings before a connector sees them. */
+/** Mirrors how the broker completes and validates settings before a connector receives them. */
 final class SettingChecks {
     private static final String TOLERANCE = "errors.tolerance";
 
     private SettingChecks() {}
 
-    /** With defaults filled in, and the broker's own settings that are handed on. */
+    /**
+     * Returns the given settings plus default values and the broker settings that are passed on to
+     * connectors.
+     */
     static Map<String, String> complete(List<Setting> declared, Map<String, String> given) {
         var all = new HashMap<>(given);
         all.putIfAbsent(TOLERANCE, "none");
@@ -31,14 +34,14 @@ final class SettingChecks {
         return all;
     }
 
-    /** Why the broker would refuse these settings; empty if it takes them. */
+    /** Returns the reasons why the broker would reject the settings, or an empty list if valid. */
     static List<String> faults(List<Setting> declared, Map<String, String> given) {
         var faults = new ArrayList<String>();
         for (Setting setting : declared) {
             if (setting.required()
                     && !given.containsKey(setting.name())
                     && holds(setting, complete(declared, given))) {
-                faults.add(setting.name() + " is required and not given");
+                faults.add(setting.name() + " is required but missing");
             }
         }
         given.forEach(
@@ -47,7 +50,7 @@ final class SettingChecks {
                     if (setting == null && !name.equals(TOLERANCE)) {
                         faults.add(name + " is not among the connector's settings");
                     } else if (setting != null && !fits(setting, value)) {
-                        faults.add(name + " does not take " + value);
+                        faults.add(name + " does not allow the value " + value);
                     }
                 });
         return faults;
@@ -65,7 +68,7 @@ final class SettingChecks {
         return null;
     }
 
-    /** Whether a value is one that the setting allows. */
+    /** Returns true if the setting allows the value. */
     static boolean fits(Setting setting, String value) {
         if (!setting.choices().isEmpty()) {
             return setting.choices().stream().anyMatch(value::equalsIgnoreCase);

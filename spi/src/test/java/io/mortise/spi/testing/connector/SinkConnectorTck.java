@@ -33,9 +33,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * What every sink does, whatever it writes to. An author extends it and says how to reach the other
- * system. Records are numbered, and no two tests use the same numbers, so the other system may keep
- * what earlier tests wrote.
+ * The compatibility tests that every sink connector must pass. Extend this class and implement the
+ * methods that access the external system. Records are numbered and no two tests use the same
+ * numbers, so the external system may keep data from earlier tests.
  */
 public abstract class SinkConnectorTck extends ConnectorTck {
     private static final int FEW = 10;
@@ -47,34 +47,41 @@ public abstract class SinkConnectorTck extends ConnectorTck {
     protected abstract SinkConnector connector();
 
     /**
-     * Numbers of the records that the other system has, each as often as it is there; whatever has
-     * no number is left out.
+     * Returns the numbers of the records in the external system. A record that was written several
+     * times must be listed that many times. Entries without a number are omitted.
      */
     protected abstract Collection<Long> arrived() throws Exception;
 
-    /** The topic that records come from; the same in all tests. */
+    /** Returns the topic that the records come from. It must be the same in all tests. */
     protected String topic() {
         return "kit";
     }
 
-    /** The value of a record with this number. */
+    /** Returns the value of the record with the given number. */
     protected byte[] value(long number) {
         return ("{\"id\":" + number + ",\"text\":\"record " + number + "\"}").getBytes(UTF_8);
     }
 
-    /** One that the other system can never take; null if it takes whatever there is. */
+    /**
+     * Returns a record value that the external system can never accept, or null if it accepts every
+     * value.
+     */
     protected byte @Nullable [] unfit(long number) {
         return ("{\"id\":" + number + ",").getBytes(UTF_8);
     }
 
     /**
-     * Reads the fields of the record with a number from the other system, with a client of its own.
+     * Reads the fields of a numbered record from the external system, using a client that is
+     * independent of the connector.
      */
     public interface SampleReader {
         ValueSample read(long number) throws Exception;
     }
 
-    /** Override it to have values compared. By default they are not. */
+    /**
+     * Returns the reader that the kit uses to compare stored values with the values sent. The
+     * default is null, which disables the comparison.
+     */
     protected @Nullable SampleReader sampleReader() {
         return null;
     }
@@ -99,7 +106,7 @@ public abstract class SinkConnectorTck extends ConnectorTck {
         return harness(settings);
     }
 
-    /** Adds records with the numbers from..to-1 of this test. */
+    /** Appends this test's records with the relative numbers {@code from} to {@code to - 1}. */
     private void append(SinkHarness harness, int from, int to) {
         for (long number = first() + from; number < first() + to; number++) {
             harness.append((int) (number % 2), number, Long.toString(number), value(number));
@@ -123,10 +130,12 @@ public abstract class SinkConnectorTck extends ConnectorTck {
         return arrived().stream().filter(this::ofThisTest).sorted().toList();
     }
 
-    /** Waits until they are there, and looks that there is nothing else, and nothing twice. */
+    /** Waits until the records have arrived, then checks that there are no others or duplicates. */
     private void assertArrivedOnce(List<Long> numbers) throws Exception {
         awaitAll(numbers);
-        assertThat(arrivedOfThisTest()).as("records that arrived").isEqualTo(numbers);
+        assertThat(arrivedOfThisTest())
+                .as("each record must arrive exactly once")
+                .isEqualTo(numbers);
     }
 
     private void awaitAll(List<Long> numbers) throws Exception {
@@ -135,19 +144,25 @@ public abstract class SinkConnectorTck extends ConnectorTck {
                 && System.nanoTime() < deadline) {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
-        assertThat(arrivedOfThisTest()).as("records that arrived").containsAll(numbers);
+        assertThat(arrivedOfThisTest()).as("records in the external system").containsAll(numbers);
     }
 
-    /** As the connector declares for failures. */
+    /**
+     * Checks the records that arrived after a failure against the connector's declared guarantee.
+     */
     private void assertGuaranteed(List<Long> numbers) throws Exception {
         Guarantee guarantee = connector().guarantee(complete(settings()));
         if (guarantee != Guarantee.AT_MOST_ONCE) {
             awaitAll(numbers);
         }
         List<Long> arrived = arrivedOfThisTest();
-        assertThat(numbers).as("what was sent").containsAll(arrived);
+        assertThat(numbers)
+                .as("the records sent must include every record that arrived")
+                .containsAll(arrived);
         if (guarantee != Guarantee.AT_LEAST_ONCE) {
-            assertThat(arrived).as("%s: nothing comes twice", guarantee).doesNotHaveDuplicates();
+            assertThat(arrived)
+                    .as("guarantee %s does not allow duplicates", guarantee)
+                    .doesNotHaveDuplicates();
         }
     }
 
@@ -170,7 +185,7 @@ public abstract class SinkConnectorTck extends ConnectorTck {
                 run.finish();
                 run.stop();
             }
-            run.stop(); // a second time does nothing
+            run.stop(); // A second stop must have no effect.
             assertArrivedOnce(range(0, FEW));
         }
     }
@@ -209,12 +224,12 @@ public abstract class SinkConnectorTck extends ConnectorTck {
         }
     }
 
-    /** Gives back what the task of a dead broker holds here. */
+    /** Closes the task of a crashed broker to release the resources that it holds in this JVM. */
     private static void release(SinkRun dead) {
         try {
             dead.close();
         } catch (Exception refused) {
-            // a later task has taken over
+            // Closing may fail because a newer task has taken over.
         }
     }
 
@@ -231,10 +246,12 @@ public abstract class SinkConnectorTck extends ConnectorTck {
         }
     }
 
-    /** An earlier task that still runs writes nothing once a later one has started. */
+    /** An older task that is still running must be fenced once a newer task has started. */
     @Test
     final void refusesAnEarlierTask() throws Exception {
-        assumeTrue(connector().keepsPositions(complete(settings())), "the broker keeps positions");
+        assumeTrue(
+                connector().keepsPositions(complete(settings())),
+                "the connector does not store positions itself");
         try (SinkHarness harness = harness(settings());
                 SinkRun earlier = harness.task();
                 SinkRun later = harness.task()) {
@@ -243,7 +260,7 @@ public abstract class SinkConnectorTck extends ConnectorTck {
             later.start();
             append(harness, FEW, 2 * FEW);
             assertThat(catchException(() -> earlier.put(FEW)))
-                    .as("put of a task that is not the last one")
+                    .as("put() of an older task must fail after a newer task has started")
                     .isNotNull();
             later.finish();
             earlier.stop();
@@ -254,7 +271,9 @@ public abstract class SinkConnectorTck extends ConnectorTck {
                                         earlier.start();
                                         earlier.put(FEW);
                                     }))
-                    .as("start and put of a task that is not the last one")
+                    .as(
+                            "start() or put() of an older task must fail after a newer task has"
+                                    + " started")
                     .isNotNull();
             later.finish();
             assertArrivedOnce(range(0, 3 * FEW));
@@ -263,7 +282,9 @@ public abstract class SinkConnectorTck extends ConnectorTck {
 
     @Test
     final void movesPositionsThatItKeeps() throws Exception {
-        assumeTrue(connector().keepsPositions(complete(settings())), "the broker keeps positions");
+        assumeTrue(
+                connector().keepsPositions(complete(settings())),
+                "the connector does not store positions itself");
         try (SinkHarness harness = harness(settings());
                 SinkRun run = harness.task()) {
             append(harness, 0, FEW);
@@ -279,13 +300,15 @@ public abstract class SinkConnectorTck extends ConnectorTck {
                         return true;
                     });
             run.stop();
-            assertThat(run.start()).as("positions after moveTo").containsAllEntriesOf(back);
+            assertThat(run.start())
+                    .as("positions returned by start() after moveTo()")
+                    .containsAllEntriesOf(back);
         }
     }
 
     @Test
     final void stopsAtARecordThatDoesNotFit() throws Exception {
-        assumeTrue(unfit(first()) != null, "it takes whatever there is");
+        assumeTrue(unfit(first()) != null, "the external system accepts every value");
         try (SinkHarness harness = tolerating("none");
                 SinkRun run = harness.task()) {
             append(harness, 0, 1);
@@ -293,23 +316,25 @@ public abstract class SinkConnectorTck extends ConnectorTck {
             append(harness, 4, 5);
             run.start();
             assertThat(catchException(() -> run.put(FEW)))
-                    .as("put of a record that does not fit")
+                    .as("exception from put() for an invalid record")
                     .isInstanceOfSatisfying(
                             RejectedRecordException.class,
                             it ->
                                     assertThat(it.rejected().source().offset())
-                                            .as("offset of the record that does not fit")
+                                            .as("offset of the rejected record")
                                             .isEqualTo(first() + 2))
                     .message()
                     .isNotBlank();
-            assertThat(run.rejected()).as("rejected").isEmpty();
+            assertThat(run.rejected())
+                    .as("records passed to Rejections with errors.tolerance=none")
+                    .isEmpty();
             assertArrivedOnce(numbers(0));
         }
     }
 
     @Test
     final void goesOnBehindARecordThatDoesNotFit() throws Exception {
-        assumeTrue(unfit(first()) != null, "it takes whatever there is");
+        assumeTrue(unfit(first()) != null, "the external system accepts every value");
         try (SinkHarness harness = tolerating("all");
                 SinkRun run = harness.task()) {
             append(harness, 0, 2);
@@ -317,7 +342,7 @@ public abstract class SinkConnectorTck extends ConnectorTck {
             append(harness, 3, 5);
             run.finish();
             assertThat(run.rejected())
-                    .as("rejected")
+                    .as("records passed to Rejections with errors.tolerance=all")
                     .singleElement()
                     .satisfies(it -> assertThat(it.source().offset()).isEqualTo(first() + 2))
                     .satisfies(it -> assertThat(it.why()).isNotBlank());
@@ -325,10 +350,10 @@ public abstract class SinkConnectorTck extends ConnectorTck {
         }
     }
 
-    /** A record is given up only when somebody has it. */
+    /** A sink may skip an invalid record only after the broker has accepted the rejection. */
     @Test
     final void doesNotPassARecordThatNobodyCouldKeep() throws Exception {
-        assumeTrue(unfit(first()) != null, "it takes whatever there is");
+        assumeTrue(unfit(first()) != null, "the external system accepts every value");
         try (SinkHarness harness = tolerating("all");
                 SinkRun run = harness.task()) {
             append(harness, 0, 1);
@@ -341,20 +366,24 @@ public abstract class SinkConnectorTck extends ConnectorTck {
                                             FEW,
                                             records -> {
                                                 throw new RefusedException(
-                                                        Reason.NOT_READY, "not now");
+                                                        Reason.NOT_READY,
+                                                        "dead letters cannot be stored now");
                                             }));
-            assertThat(failure).as("put when rejections are refused").isNotNull();
+            assertThat(failure).as("put() must throw if Rejections.add() fails").isNotNull();
             assertThat(TaskHarness.retriable(failure))
-                    .as("is to be tried again: %s", failure)
+                    .as("the failure must be retriable: %s", failure)
                     .isTrue();
             run.stop();
             run.finish();
-            assertThat(run.rejected()).as("rejected").hasSize(1);
+            assertThat(run.rejected()).as("records rejected after the retry").hasSize(1);
             assertGuaranteed(numbers(0));
         }
     }
 
-    /** Tombstones, records without a key, values that are no objects: carried or rejected. */
+    /**
+     * Tombstones, records without a key and values that are not JSON objects must be either written
+     * or rejected, without failing the task.
+     */
     @Test
     final void anyRecordIsCarriedOrRejected() throws Exception {
         try (SinkHarness harness = tolerating("all");
@@ -389,12 +418,12 @@ public abstract class SinkConnectorTck extends ConnectorTck {
                                     run.flush();
                                 });
                 assertThat(failure == null || TaskHarness.retriable(failure))
-                        .as("is to be tried again: %s", failure)
+                        .as("a failure during an outage must be retriable: %s", failure)
                         .isTrue();
                 run.stop();
                 Exception second = catchException(run::start);
                 assertThat(second == null || TaskHarness.retriable(second))
-                        .as("start is to be tried again: %s", second)
+                        .as("a failure of start() during an outage must be retriable: %s", second)
                         .isTrue();
                 run.stop();
             } finally {
@@ -405,7 +434,7 @@ public abstract class SinkConnectorTck extends ConnectorTck {
         }
     }
 
-    /** What cannot be written now is not gathered without end. */
+    /** A sink must apply backpressure during an outage instead of buffering without limit. */
     @Test
     final void holdsTheBrokerBack() throws Exception {
         try (SinkHarness harness = harness(settings());
@@ -423,7 +452,7 @@ public abstract class SinkConnectorTck extends ConnectorTck {
                                     }
                                 });
                 assertThat(failure != null || run.unsafe() == 0)
-                        .as("put takes %s records while the other system is away", TOO_MANY)
+                        .as("put() must not buffer all %s records during an outage", TOO_MANY)
                         .isTrue();
             } finally {
                 back(harness);
@@ -450,7 +479,9 @@ public abstract class SinkConnectorTck extends ConnectorTck {
             }
             run.finish();
             run.rejected().forEach(it -> expected.remove(it.source().offset()));
-            assertThat(expected).as("accepted samples").containsValue(ValueSample.ORDINARY);
+            assertThat(expected)
+                    .as("the sink must accept the ordinary sample")
+                    .containsValue(ValueSample.ORDINARY);
             assertArrivedOnce(expected.keySet().stream().sorted().toList());
             for (var sample : expected.entrySet()) {
                 assertThat(reader.read(sample.getKey())).isEqualTo(sample.getValue());

@@ -15,20 +15,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A topic in memory and what the broker does to carry it to a sink. */
+/** Simulates the broker for a sink: holds a topic in memory and delivers it to sink tasks. */
 public final class SinkHarness extends TaskHarness {
     private final SinkConnector connector;
     private final String topic;
     private final Map<SinkPartition, List<SinkRecord>> partitions = new HashMap<>();
 
-    /** As the broker keeps them for a sink that does not. */
+    /** The committed positions, which the broker stores for sinks that do not store their own. */
     private final Map<SinkPartition, Long> positions = new HashMap<>();
 
     /**
-     * A connector with a topic of two partitions that is empty.
+     * Creates a harness with an empty topic of two partitions.
      *
-     * @param name the connector's; one that begins anew has a new one
-     * @param settings what somebody would write; defaults are filled in
+     * @param name the name of the connector; use a new name for a connector that starts from
+     *     scratch
+     * @param settings the settings as a user would write them; defaults are added
      */
     public SinkHarness(
             SinkConnector connector, String name, Map<String, String> settings, String topic) {
@@ -43,7 +44,7 @@ public final class SinkHarness extends TaskHarness {
     /**
      * Adds a record to the topic.
      *
-     * @param offset greater than those before it in the partition
+     * @param offset must be greater than all earlier offsets in the partition
      */
     public void append(int partition, long offset, @Nullable String key, byte @Nullable [] value) {
         records(new SinkPartition(topic, partition))
@@ -64,7 +65,7 @@ public final class SinkHarness extends TaskHarness {
         records(new SinkPartition(record.topic(), record.partition())).add(record);
     }
 
-    /** Makes a task, which is to be started. */
+    /** Creates a task without starting it. */
     public SinkRun task() throws Exception {
         return new SinkRun(this, call("task", () -> connector.task(context())));
     }
@@ -83,12 +84,15 @@ public final class SinkHarness extends TaskHarness {
     List<SinkRecord> records(SinkPartition partition) {
         List<SinkRecord> records = partitions.get(partition);
         if (records == null) {
-            throw new IllegalArgumentException("there is no " + partition);
+            throw new IllegalArgumentException("unknown partition " + partition);
         }
         return records;
     }
 
-    /** Where a task begins that answered these positions. */
+    /**
+     * Returns the positions at which delivery starts: those returned by the task if the connector
+     * stores positions, and otherwise the broker's committed positions.
+     */
     Map<SinkPartition, Long> beginnings(Map<SinkPartition, Long> answered) {
         return connector.keepsPositions(settings()) ? answered : Map.copyOf(positions);
     }

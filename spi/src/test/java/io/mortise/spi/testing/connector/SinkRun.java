@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One task of a sink. {@link #finish} does all that the broker does; the single steps are there for
- * who wants to leave the task between them.
+ * Drives one sink task. {@link #finish} runs the same sequence of calls as the broker. The
+ * individual steps are available for tests that stop between them.
  */
 public final class SinkRun implements AutoCloseable {
     private static final int BATCH = 500;
@@ -38,7 +38,7 @@ public final class SinkRun implements AutoCloseable {
     /**
      * Starts the task.
      *
-     * @return the next offset of each partition that was carried before
+     * @return the next offset of each partition from which records were delivered before
      */
     public Map<SinkPartition, Long> start() throws Exception {
         Map<SinkPartition, Long> answered =
@@ -52,12 +52,14 @@ public final class SinkRun implements AutoCloseable {
         return from;
     }
 
-    /** Hands over what comes next, {@code most} records at most; false if there is nothing. */
+    /**
+     * Passes up to {@code most} further records to the task. Returns false if there are none left.
+     */
     public boolean put(int most) throws Exception {
         return put(most, rejected::addAll);
     }
 
-    /** The same, with an answer of one's own to what is rejected. */
+    /** Passes further records to the task, with a custom handler for rejected records. */
     public boolean put(int most, Rejections rejections) throws Exception {
         var records = new ArrayList<SinkRecord>();
         var behind = new HashMap<>(next);
@@ -82,18 +84,21 @@ public final class SinkRun implements AutoCloseable {
         return true;
     }
 
-    /** Asks what is safe. */
+    /** Flushes the task and records the positions that it reports as durable. */
     public void flush() throws Exception {
         Map<SinkPartition, Long> answer = harness.call("flush", task::flush);
         safe.putAll(answer == null ? next : answer);
     }
 
-    /** Keeps what the last {@link #flush} said, where the broker keeps positions. */
+    /**
+     * Commits the positions from the last {@link #flush}, as the broker does for sinks that do not
+     * store their own.
+     */
     public void commit() {
         harness.commit(safe);
     }
 
-    /** How many records were handed over and are not safe. */
+    /** Returns the number of records that were passed to the task but are not yet durable. */
     public long unsafe() {
         return harness.partitions().stream()
                 .flatMap(partition -> harness.records(partition).stream())
@@ -106,12 +111,13 @@ public final class SinkRun implements AutoCloseable {
     }
 
     /**
-     * Carries all that the topic has, as the broker does: tries again what can be tried again,
-     * after {@link SinkTask#stop} and {@link SinkTask#start}.
+     * Delivers all remaining records of the topic, as the broker does. After a retriable failure,
+     * it calls {@link SinkTask#stop} and {@link SinkTask#start} and retries.
      */
     public void finish() throws Exception {
         harness.await(
-                this::carried, () -> unsafe() + " records are not safe; last failure: " + failure);
+                this::carried,
+                () -> unsafe() + " records are not yet durable; last failure: " + failure);
     }
 
     private boolean carried() throws Exception {
@@ -136,17 +142,17 @@ public final class SinkRun implements AutoCloseable {
         }
     }
 
-    /** What the connector gave up. */
+    /** Returns the records that the task has rejected. */
     public List<RejectedRecord> rejected() {
         return List.copyOf(rejected);
     }
 
-    /** For what the broker does seldom. */
+    /** Returns the task, for infrequent calls that this class has no method for. */
     SinkTask task() {
         return task;
     }
 
-    /** Stops the task, which may be started again. */
+    /** Stops the task. It can be started again. */
     public void stop() throws Exception {
         started = false;
         harness.call(
@@ -157,7 +163,7 @@ public final class SinkRun implements AutoCloseable {
                 });
     }
 
-    /** Stops and closes it. */
+    /** Stops and closes the task. */
     @Override
     public void close() throws Exception {
         stop();

@@ -27,9 +27,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * What every source does, whatever it reads. An author extends it and says how to put something
- * into the other system. Entries are numbered, and no two tests use the same numbers, so the other
- * system may keep what earlier tests put there.
+ * The compatibility tests that every source connector must pass. Extend this class and implement
+ * the methods that write to the external system. Entries are numbered and no two tests use the same
+ * numbers, so the external system may keep data from earlier tests.
  */
 public abstract class SourceConnectorTck extends ConnectorTck {
     private static final Pattern ID = Pattern.compile("\"id\"\\s*:\\s*\"?(\\d+)");
@@ -41,12 +41,12 @@ public abstract class SourceConnectorTck extends ConnectorTck {
     @Override
     protected abstract SourceConnector connector();
 
-    /** Puts entries with these numbers into the other system, in this order. */
+    /** Writes entries with the given numbers to the external system, in the given order. */
     protected abstract void give(List<Long> numbers) throws Exception;
 
     /**
-     * The number of the entry that a record is made of, -1 if it has none; by default the first
-     * {@code "id"} in its value.
+     * Returns the number of the entry from which a record was created, or -1 if it has none. The
+     * default implementation reads the first {@code "id"} field of the record's value.
      */
     protected long number(SourceRecord record) {
         byte[] value = record.value();
@@ -54,12 +54,15 @@ public abstract class SourceConnectorTck extends ConnectorTck {
         return id.find() ? Long.parseLong(id.group(1)) : -1;
     }
 
-    /** Puts an entry with a number and the fields of a sample into the other system. */
+    /** Writes a numbered entry with the fields of a sample to the external system. */
     public interface SampleWriter {
         void write(long number, ValueSample sample) throws Exception;
     }
 
-    /** Override it to have values compared. By default they are not. */
+    /**
+     * Returns the writer that the kit uses to compare polled values with the values written. The
+     * default is null, which disables the comparison.
+     */
     protected @Nullable SampleWriter sampleWriter() {
         return null;
     }
@@ -91,7 +94,10 @@ public abstract class SourceConnectorTck extends ConnectorTck {
         run.bring(records -> Set.copyOf(brought(records)).containsAll(numbers));
     }
 
-    /** Begins where a source begins that only sees what comes after it. */
+    /**
+     * Starts the task and completes one poll. This establishes the starting position of a source
+     * that only sees entries written after it starts.
+     */
     private static void begin(SourceRun run) throws Exception {
         run.start();
         List<SourceRecord> records = run.poll();
@@ -100,15 +106,21 @@ public abstract class SourceConnectorTck extends ConnectorTck {
     }
 
     private void assertBroughtOnce(SourceHarness harness, List<Long> numbers) {
-        assertThat(brought(harness.records())).as("records in their order").isEqualTo(numbers);
+        assertThat(brought(harness.records()))
+                .as("each record must be committed exactly once and in order")
+                .isEqualTo(numbers);
     }
 
     private void assertGuaranteed(SourceHarness harness, List<Long> numbers) throws Exception {
         List<Long> brought = brought(harness.records());
         if (connector().guarantee(complete(settings())) != Guarantee.AT_LEAST_ONCE) {
-            assertThat(brought).as("nothing comes twice").doesNotHaveDuplicates();
+            assertThat(brought)
+                    .as("the declared guarantee does not allow duplicates")
+                    .doesNotHaveDuplicates();
         }
-        assertThat(numbers).as("what was there").containsAll(brought);
+        assertThat(numbers)
+                .as("the entries written must include every record that was committed")
+                .containsAll(brought);
     }
 
     @Test
@@ -122,12 +134,15 @@ public abstract class SourceConnectorTck extends ConnectorTck {
             bringAll(run, range(0, 2 * FEW));
             assertBroughtOnce(harness, range(0, 2 * FEW));
             assertThat(harness.records())
-                    .as("records")
-                    .allSatisfy(it -> assertThat(it.topic()).as("topic").isNotBlank());
+                    .as("committed records")
+                    .allSatisfy(it -> assertThat(it.topic()).as("topic of a record").isNotBlank());
         }
     }
 
-    /** The broker asks again when it has room; until then nothing may pile up in an answer. */
+    /**
+     * A large backlog must be returned in bounded batches. The broker polls again when it has
+     * capacity.
+     */
     @Test
     final void bringsMuchInParts() throws Exception {
         try (SourceHarness harness = harness(settings());
@@ -135,7 +150,9 @@ public abstract class SourceConnectorTck extends ConnectorTck {
             begin(run);
             give(range(0, MANY));
             bringAll(run, range(0, MANY));
-            assertThat(run.mostAtOnce()).as("records of one poll").isLessThanOrEqualTo(MOST);
+            assertThat(run.mostAtOnce())
+                    .as("maximum number of records returned by one poll()")
+                    .isLessThanOrEqualTo(MOST);
             assertBroughtOnce(harness, range(0, MANY));
         }
     }
@@ -150,12 +167,15 @@ public abstract class SourceConnectorTck extends ConnectorTck {
                 bringAll(run, range(0, i + 1));
                 run.stop();
             }
-            run.stop(); // a second time does nothing
+            run.stop(); // A second stop must have no effect.
             assertBroughtOnce(harness, range(0, FEW));
         }
     }
 
-    /** With what came while no task was there. */
+    /**
+     * A new task must resume at the committed position, and return the entries that were written
+     * while no task was running.
+     */
     @Test
     final void goesOnWhereItWas() throws Exception {
         try (SourceHarness harness = harness(settings())) {
@@ -223,12 +243,12 @@ public abstract class SourceConnectorTck extends ConnectorTck {
             try {
                 Exception failure = catchException(() -> run.commit(run.poll()));
                 assertThat(failure == null || TaskHarness.retriable(failure))
-                        .as("is to be tried again: %s", failure)
+                        .as("a failure during an outage must be retriable: %s", failure)
                         .isTrue();
                 run.stop();
                 Exception second = catchException(run::start);
                 assertThat(second == null || TaskHarness.retriable(second))
-                        .as("start is to be tried again: %s", second)
+                        .as("a failure of start() during an outage must be retriable: %s", second)
                         .isTrue();
                 run.stop();
             } finally {

@@ -11,45 +11,46 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Topics in memory that a source writes to, with the positions that the broker keeps for it. */
+/** Simulates the broker for a source: stores committed records and positions in memory. */
 public final class SourceHarness extends TaskHarness {
     private final SourceConnector connector;
     private final List<SourceRecord> records = new ArrayList<>();
     private final Map<String, String> positions = new HashMap<>();
 
     /**
-     * A connector that has brought nothing.
+     * Creates a harness with no records and no committed positions.
      *
-     * @param name the connector's; one that begins anew has a new one
-     * @param settings what somebody would write; defaults are filled in
+     * @param name the name of the connector; use a new name for a connector that starts from
+     *     scratch
+     * @param settings the settings as a user would write them; defaults are added
      */
     public SourceHarness(SourceConnector connector, String name, Map<String, String> settings) {
         super(connector, name, settings);
         this.connector = connector;
     }
 
-    /** Makes a task, which is to be started. */
+    /** Creates a task without starting it. */
     public SourceRun task() throws Exception {
         return new SourceRun(this, call("task", () -> connector.task(context())));
     }
 
-    /** It may write to all. */
+    /** Returns an empty list, which means that the source may write to any topic. */
     @Override
     List<String> topics() {
         return List.of();
     }
 
-    /** What is in the topics. */
+    /** Returns the committed records of all topics. */
     public List<SourceRecord> records() {
         return List.copyOf(records);
     }
 
-    /** As the next task is told them. */
+    /** Returns the committed positions, which the next task receives when it starts. */
     public Map<String, String> positions() {
         return Map.copyOf(positions);
     }
 
-    /** Adds records together with their positions, as the broker's transaction does. */
+    /** Commits records together with their positions, as the broker's transaction does. */
     void commit(List<SourceRecord> brought) {
         for (SourceRecord record : brought) {
             records.add(record);

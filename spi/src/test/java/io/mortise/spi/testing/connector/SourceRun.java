@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * One task of a source. {@link #bring} does all that the broker does; the single steps are there
- * for who wants to leave the task between them.
+ * Drives one source task. {@link #bring} runs the same sequence of calls as the broker. The
+ * individual steps are available for tests that stop between them.
  */
 public final class SourceRun implements AutoCloseable {
     private final SourceHarness harness;
@@ -26,7 +26,7 @@ public final class SourceRun implements AutoCloseable {
         this.task = task;
     }
 
-    /** Starts the task behind what is committed. */
+    /** Starts the task at the committed positions. */
     public void start() throws Exception {
         harness.call(
                 "start",
@@ -37,7 +37,10 @@ public final class SourceRun implements AutoCloseable {
         started = true;
     }
 
-    /** Asks for records, which are nowhere yet; if there are none, commits how far it is. */
+    /**
+     * Polls the task for records without committing them. If there are none, commits the positions
+     * that the task reports.
+     */
     public List<SourceRecord> poll() throws Exception {
         List<SourceRecord> records = harness.call("poll", task::poll);
         if (records.isEmpty()) {
@@ -46,12 +49,12 @@ public final class SourceRun implements AutoCloseable {
         return records;
     }
 
-    /** Puts them into their topics, with their positions. */
+    /** Commits the records to their topics together with their positions. */
     public void commit(List<SourceRecord> records) {
         harness.commit(records);
     }
 
-    /** Tells the task that they are there. */
+    /** Notifies the task that the records are committed. */
     public void committed(List<SourceRecord> records) throws Exception {
         harness.call(
                 "committed",
@@ -62,8 +65,9 @@ public final class SourceRun implements AutoCloseable {
     }
 
     /**
-     * Brings records until the topics have what is asked for, as the broker does: tries again what
-     * can be tried again, after {@link SourceTask#stop} and {@link SourceTask#start}.
+     * Polls and commits records, as the broker does, until the committed records satisfy the
+     * predicate. After a retriable failure, it calls {@link SourceTask#stop} and {@link
+     * SourceTask#start} and retries.
      */
     public void bring(Predicate<List<SourceRecord>> enough) throws Exception {
         harness.await(
@@ -72,7 +76,7 @@ public final class SourceRun implements AutoCloseable {
                     return enough.test(harness.records());
                 },
                 () ->
-                        "the topics have only "
+                        "the source has delivered only "
                                 + harness.records().size()
                                 + " records; last failure: "
                                 + failure);
@@ -99,12 +103,12 @@ public final class SourceRun implements AutoCloseable {
         }
     }
 
-    /** Records in the longest answer to {@link #bring}. */
+    /** Returns the maximum number of records that one poll returned during {@link #bring}. */
     int mostAtOnce() {
         return mostAtOnce;
     }
 
-    /** Stops the task, which may be started again. */
+    /** Stops the task. It can be started again. */
     public void stop() throws Exception {
         started = false;
         harness.call(
@@ -115,7 +119,7 @@ public final class SourceRun implements AutoCloseable {
                 });
     }
 
-    /** Stops and closes it. */
+    /** Stops and closes the task. */
     @Override
     public void close() throws Exception {
         stop();

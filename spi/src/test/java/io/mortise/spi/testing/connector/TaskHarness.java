@@ -30,14 +30,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The broker's side of one connector: gives its tasks what they are given, and calls them from one
- * thread with a context loader of its own, by which threads that stay are found.
+ * Simulates the broker for one connector. It provides the task context and calls tasks from a
+ * single thread. That thread has a dedicated context class loader, which identifies any threads
+ * that the tasks leak.
  */
 abstract class TaskHarness implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration PATIENCE_WHILE_AWAY = Duration.ofSeconds(3);
 
-    /** As in the broker: some clients take seconds to end their threads. */
+    /**
+     * The timeout for stopping a task during an outage. It matches the broker's, because some
+     * clients take seconds to stop their threads.
+     */
     private static final Duration PATIENCE_TO_STOP = Duration.ofSeconds(10);
 
     private static final long PAUSE_MILLIS = 20;
@@ -70,53 +74,55 @@ abstract class TaskHarness implements AutoCloseable {
                         });
     }
 
-    /** As the connector sees them. */
+    /** Returns the settings as the connector receives them, with defaults added. */
     final Settings settings() {
         return new Settings(SettingChecks.complete(connector.settings(), given));
     }
 
-    /** Of the definition. */
+    /** Returns the topics of the connector definition. */
     abstract List<String> topics();
 
-    /** Of a new task, whose epoch is greater than that of all before it. */
+    /** Creates the context for a new task, with an epoch greater than that of all earlier tasks. */
     final TaskContext context() {
         return new Context(epochs.incrementAndGet());
     }
 
-    /** How long a call may take, and whatever else is waited for; half a minute by default. */
+    /**
+     * Sets the timeout for calls to the task and for all other waits. The default is 30 seconds.
+     */
     public final void patience(Duration most) {
         patience = most;
     }
 
-    /** A condition that may fail while it does not hold. */
+    /** A condition whose evaluation may throw an exception. */
     interface Condition {
         boolean holds() throws Exception;
     }
 
     /**
-     * Looks again and again until it holds.
+     * Polls a condition until it is true or the timeout expires.
      *
-     * @param otherwise says what is the matter if it never does
+     * @param otherwise supplies the failure message for a timeout
      */
     final void await(Condition condition, Supplier<String> otherwise) throws Exception {
         long deadline = System.nanoTime() + patience.toNanos();
         while (!condition.holds()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("after " + patience + " " + otherwise.get());
+                throw new AssertionError("timed out after " + patience + ": " + otherwise.get());
             }
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
     }
 
     /**
-     * Says whether the other system is away: then a call may wait for it, and is interrupted after
-     * a moment, as when an operator stops the connector.
+     * Sets whether the external system is unavailable. While it is, a call may block, and is
+     * interrupted after a short timeout, as when an operator stops the connector.
      */
     final void away(boolean holds) {
         away = holds;
     }
 
-    /** Has the connector look whether it could do its work. */
+    /** Runs the connector's connection test. */
     public final void test() throws Exception {
         call(
                 "test",
@@ -127,10 +133,11 @@ abstract class TaskHarness implements AutoCloseable {
     }
 
     /**
-     * Calls the plugin as the broker does.
+     * Calls the plugin on the task thread, as the broker does.
      *
-     * @throws RetriableException it waited for the other system, which is {@link #away}
-     * @throws AssertionError it did not come back, and was interrupted
+     * @throws RetriableException if the call timed out while the external system was unavailable
+     *     (see {@link #away})
+     * @throws AssertionError if the call timed out at any other time and was interrupted
      */
     final <T> T call(String what, Callable<T> work) throws Exception {
         Future<T> answer = thread.submit(work);
@@ -141,7 +148,8 @@ abstract class TaskHarness implements AutoCloseable {
         } catch (TimeoutException late) {
             answer.cancel(true);
             if (away) {
-                throw new RetriableException(what + " waited and was interrupted", late);
+                throw new RetriableException(
+                        what + " timed out during an outage and was interrupted", late);
             }
             throw new AssertionError(what + " did not return within " + patience, late);
         } catch (ExecutionException failed) {
@@ -152,14 +160,14 @@ abstract class TaskHarness implements AutoCloseable {
         }
     }
 
-    /** Whether the broker would try again after this. */
+    /** Returns true if the broker would retry after this failure. */
     static boolean retriable(Exception failure) {
         return failure instanceof RetriableException
                 || failure instanceof RefusedException refused
                         && refused.refusal().remedy() == Remedy.RETRY_LATER;
     }
 
-    /** Names of the platform threads that tasks began and that live. */
+    /** Returns the names of the live platform threads that tasks have started. */
     final List<String> threads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(it -> it.isAlive() && loader.equals(it.getContextClassLoader()))
@@ -168,10 +176,10 @@ abstract class TaskHarness implements AutoCloseable {
                 .toList();
     }
 
-    /** Waits until no thread of its tasks is left. */
+    /** Waits until all platform threads started by the tasks have ended. */
     final void awaitNoThreads() throws Exception {
         scheduler.close();
-        await(() -> threads().isEmpty(), () -> "threads of closed tasks live: " + threads());
+        await(() -> threads().isEmpty(), () -> "closed tasks left threads running: " + threads());
     }
 
     @Override
@@ -230,7 +238,7 @@ abstract class TaskHarness implements AutoCloseable {
 
         @Override
         public void divideAnew() {
-            // one task has nothing to divide
+            // The harness runs a single task, so there is no work to redistribute.
         }
     }
 

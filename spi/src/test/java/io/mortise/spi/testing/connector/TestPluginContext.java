@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 
-/** A plugin's surroundings with the machine's own time. */
+/** A plugin context for tests that uses the system clock. */
 record TestPluginContext(
         PluginConfig config,
         Clock clock,

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Runs each task on a virtual thread of its own; closing interrupts them all. */
+/** A scheduler that runs each task on a new virtual thread. Closing it interrupts all tasks. */
 final class ThreadScheduler implements Scheduler, AutoCloseable {
     private final ClassLoader loader;
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();

@@ -16,11 +16,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A text and a number that connectors often change. They travel as the fields {@code text} and
- * {@code amount}. Samples are equal if their amounts differ only in trailing zeros.
+ * A sample text and number, used to detect connectors that alter values. They are sent as the
+ * fields {@code text} and {@code amount}. Amounts that differ only in trailing zeros are equal.
  */
 public record ValueSample(@Nullable String text, @Nullable BigDecimal amount) {
-    /** Every connector has to carry this one. */
+    /** A simple sample that every connector must accept. */
     static final ValueSample ORDINARY = of("tea", "19.99");
 
     /** Values that fit {@code varchar(100)} and {@code decimal(30,6)}. */
@@ -80,7 +80,7 @@ public record ValueSample(@Nullable String text, @Nullable BigDecimal amount) {
 
     private static @Nullable String field(String json, String pattern) {
         Matcher found = Pattern.compile(pattern).matcher(json);
-        assertThat(found.find()).as("%s has the fields text and amount", json).isTrue();
+        assertThat(found.find()).as("%s must contain the fields text and amount", json).isTrue();
         return found.group(1);
     }
 

@@ -1,12 +1,12 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The connector kit: who writes a connector extends {@link
+ * The compatibility kit for connectors. Extend {@link
  * io.mortise.spi.testing.connector.SinkConnectorTck} or {@link
- * io.mortise.spi.testing.connector.SourceConnectorTck}, says how to reach the other system, and
- * gets the tests that every connector passes. {@link io.mortise.spi.testing.connector.SinkHarness}
- * and {@link io.mortise.spi.testing.connector.SourceHarness} run single tasks as the broker does,
- * for tests of one's own.
+ * io.mortise.spi.testing.connector.SourceConnectorTck} and implement access to the external system
+ * to inherit the tests that every connector must pass. For additional tests, {@link
+ * io.mortise.spi.testing.connector.SinkHarness} and {@link
+ * io.mortise.spi.testing.connector.SourceHarness} run individual tasks as the broker does.
  */
 @NullMarked
 package io.mortise.spi.testing.connector;

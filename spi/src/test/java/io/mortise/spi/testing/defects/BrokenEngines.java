@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** Ways to be an engine wrongly. */
+/** Wrappers that each add one deliberate defect to a storage engine. */
 final class BrokenEngines {
     private BrokenEngines() {}
 
@@ -41,7 +41,7 @@ final class BrokenEngines {
         };
     }
 
-    /** A deleted log is only hidden. */
+    /** Hides a deleted log in memory instead of deleting it from the disk. */
     static StorageEngine deletingInMemory(StorageEngine engine) {
         return new ForwardingEngine(engine) {
             private final Set<LogId> hidden = new HashSet<>();
@@ -67,7 +67,7 @@ final class BrokenEngines {
         };
     }
 
-    /** A log that comes back is the one that was there. */
+    /** Treats all generations of a partition as the same log. */
     static StorageEngine ignoringGenerations(StorageEngine engine) {
         return new ForwardingEngine(engine) {
             @Override
@@ -83,7 +83,7 @@ final class BrokenEngines {
         };
     }
 
-    /** Whoever failed once fails for ever. */
+    /** Fails every append after the first failed one, even if the log is reopened. */
     static StorageEngine neverRecovering(StorageEngine engine) {
         boolean[] failed = {false};
         return withLogs(
@@ -94,7 +94,7 @@ final class BrokenEngines {
                             public void append(int epoch, long base, long end, ByteBuffer batches)
                                     throws IOException {
                                 if (failed[0]) {
-                                    throw new IOException("failed before");
+                                    throw new IOException("an earlier append failed");
                                 }
                                 try {
                                     super.append(epoch, base, end, batches);
@@ -115,7 +115,7 @@ final class BrokenEngines {
         };
     }
 
-    /** One lock for everything, held while the disk is waited for. */
+    /** Serializes the reads of all logs with one lock, which is held during disk I/O. */
     static StorageEngine lockingTogether(StorageEngine engine) {
         var lock = new Object();
         return withLogs(
@@ -132,7 +132,7 @@ final class BrokenEngines {
                         });
     }
 
-    /** Where an index is gone, so is the log. */
+    /** Empties logs when they are opened if any index file is missing. */
     static StorageEngine emptyWithoutIndex(StorageEngine engine, FileLayer files)
             throws IOException {
         List<String> names = files.list("");
@@ -153,7 +153,7 @@ final class BrokenEngines {
         };
     }
 
-    /** Retention of its own, by the wall clock. */
+    /** Drops old batches on its own initiative, based on the wall clock. */
     static StorageEngine droppingByTheClock(StorageEngine engine, Clock clock) {
         long opened = clock.wallMillis();
         return withLogs(
@@ -171,7 +171,7 @@ final class BrokenEngines {
                         });
     }
 
-    /** The newest batch is not seen before the round ends. */
+    /** Drops the last batch whenever an existing log is opened. */
     static StorageEngine losingTheLastBatchOfALog(StorageEngine engine) {
         return new ForwardingEngine(engine) {
             @Override

@@ -8,7 +8,7 @@ import io.mortise.spi.testing.ForwardingFileLayer;
 
 import java.io.IOException;
 
-/** Ways to use files wrongly. */
+/** Wrappers that each add one deliberate defect to an engine's use of files. */
 final class BrokenFiles {
     private BrokenFiles() {}
 
@@ -58,7 +58,7 @@ final class BrokenFiles {
                         try {
                             super.force();
                         } catch (IOException unheard) {
-                            // that is the defect
+                            // Ignoring the failure is the deliberate defect.
                         }
                     }
                 };

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Ways to keep a log wrongly. */
+/** Wrappers that each add one deliberate defect to a log. */
 final class BrokenLogs {
     private BrokenLogs() {}
 
@@ -95,7 +95,7 @@ final class BrokenLogs {
         };
     }
 
-    /** Slices that pin nothing: they look for their bytes when they are asked for them. */
+    /** Returns slices that do not retain their data, but read it again when it is accessed. */
     static LogStorage readingLate(LogStorage log) {
         return new ForwardingLog(log) {
             @Override

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.testing.defects;
 
-/** One thing that a connector does wrong, and the test of the kit that must notice it. */
+/** A deliberate connector defect, with the name of the kit's test that must detect it. */
 enum ConnectorDefect {
     NONE(""),
     SHOWS_ITS_PASSWORD("describesItselfAndItsSettings"),

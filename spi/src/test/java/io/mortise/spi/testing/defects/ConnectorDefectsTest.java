@@ -21,7 +21,10 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The connector kit notices each defect in the test that is there for it, and nothing else. */
+/**
+ * Tests that the connector kit detects each defect in the designated test, and reports no failures
+ * for a correct connector.
+ */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ConnectorDefectsTest {
     private static final String PROPERTY = "mortise.connector.defect";
@@ -42,7 +45,9 @@ class ConnectorDefectsTest {
         for (Class<?> kit : kits(defect)) {
             TestExecutionSummary summary = run(kit, defect.test());
             assertThat(summary.getTestsFailedCount())
-                    .as("failures of %s with a connector that %s", kit.getSimpleName(), defect)
+                    .as(
+                            "failures of %s for a connector with the defect %s",
+                            kit.getSimpleName(), defect)
                     .isPositive();
         }
     }
@@ -78,7 +83,7 @@ class ConnectorDefectsTest {
         }
     }
 
-    /** Runs one test of a kit, or all. */
+    /** Runs the named test of a kit, or all of its tests if the name is empty. */
     private static TestExecutionSummary run(Class<?> kit, String test) {
         PostDiscoveryFilter only =
                 descriptor ->

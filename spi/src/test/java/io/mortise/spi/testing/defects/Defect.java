@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** One thing done wrong, and the groups of the kit that must each notice it. */
+/** A deliberate storage engine defect, with the kit's test groups that must each detect it. */
 enum Defect {
     NONE,
     SKIPS_FORCE("Promises", "Crashes", "TornTails", "Model"),
@@ -54,7 +54,9 @@ enum Defect {
         return groups;
     }
 
-    /** What the engine sees of the world. */
+    /**
+     * Returns the context to pass to the engine, with the defect applied to its files or metrics.
+     */
     TestStorageContext around(TestStorageContext world) {
         if (this == COUNTS_NOTHING) {
             return with(world, world.files(), new TestMetrics());
@@ -79,7 +81,7 @@ enum Defect {
         };
     }
 
-    /** What the kit sees of the engine. */
+    /** Returns the engine to pass to the kit, with the defect applied to the engine or its logs. */
     StorageEngine around(StorageEngine engine, TestStorageContext world) throws IOException {
         return switch (this) {
             case DELETES_IN_MEMORY -> BrokenEngines.deletingInMemory(engine);

@@ -18,7 +18,7 @@ import java.util.logging.Logger;
 import javax.management.ObjectName;
 import javax.management.StandardMBean;
 
-/** What the defective sink and the defective source have in common. */
+/** The common base class of the defective sink and the defective source. */
 abstract class DefectiveConnector implements Connector {
     private static final Logger LOG = Logger.getLogger(DefectiveConnector.class.getName());
 
@@ -41,16 +41,16 @@ abstract class DefectiveConnector implements Connector {
 
     @Override
     public String description() {
-        return "A database in memory.";
+        return "An in-memory database.";
     }
 
     @Override
     public List<Setting> settings() {
-        Setting password = Setting.text("password", "Of the user.").need();
+        Setting password = Setting.text("password", "The user's password.").need();
         return List.of(
                 has(ConnectorDefect.SHOWS_ITS_PASSWORD) ? password : password.hidden(),
-                Setting.text("url", "Where the database is.").orElse("memory:"),
-                Setting.flag("gather", "Writes when it is asked what is safe.").orElse("false"));
+                Setting.text("url", "The URL of the database.").orElse("memory:"),
+                Setting.flag("gather", "Buffers records until the next flush.").orElse("false"));
     }
 
     @Override
@@ -76,7 +76,7 @@ abstract class DefectiveConnector implements Connector {
         return settings.flag("gather") ? Guarantee.AT_LEAST_ONCE : Guarantee.EXACTLY_ONCE;
     }
 
-    /** What a task does wrong as it starts. */
+    /** Triggers the defects that occur when a task starts. */
     final void begin(TaskContext context) throws Exception {
         String password = context.settings().text("password");
         switch (defect) {

@@ -5,7 +5,7 @@ package io.mortise.spi.testing.defects;
 import io.mortise.spi.storage.StorageEngineProvider;
 import io.mortise.spi.testing.tck.LogStorageTck;
 
-/** Run by {@link DefectsTest} alone. */
+/** Runs the storage kit on the defective engine. Only {@link DefectsTest} runs this class. */
 final class DefectiveEngineTck extends LogStorageTck {
     @Override
     protected StorageEngineProvider provider() {

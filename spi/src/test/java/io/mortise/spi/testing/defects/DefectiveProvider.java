@@ -10,7 +10,7 @@ import io.mortise.spi.testing.reference.ReferenceStorageProvider;
 
 import java.io.IOException;
 
-/** The reference engine with the defect that the system property names. */
+/** Provides the reference engine with the defect that a system property selects. */
 final class DefectiveProvider implements StorageEngineProvider {
     static final String PROPERTY = "mortise.tck.defect";
     static final String LEAK = "mortise.tck.leak";

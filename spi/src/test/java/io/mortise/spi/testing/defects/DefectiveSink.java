@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Writes rows with their positions, or gathers them and leaves positions to the broker. */
+/**
+ * A sink that either writes rows together with their positions, or buffers rows and lets the broker
+ * store the positions.
+ */
 final class DefectiveSink extends DefectiveConnector implements SinkConnector {
     private static final Pattern ROW = Pattern.compile("\\{\"id\":(\\d+),.*}");
     private static final int MOST_GATHERED = 5_000;
@@ -81,12 +84,13 @@ final class DefectiveSink extends DefectiveConnector implements SinkConnector {
                 if (row.matches()) {
                     rows.add(Long.valueOf(row.group(1)));
                 } else if (tolerant) {
-                    rejected.add(new RejectedRecord(record, "it is no row"));
+                    rejected.add(new RejectedRecord(record, "the value is not a valid row"));
                 } else {
                     if (!has(ConnectorDefect.DROPS_WHAT_IS_BEFORE)) {
                         write();
                     }
-                    throw new RejectedRecordException(new RejectedRecord(record, "it is no row"));
+                    throw new RejectedRecordException(
+                            new RejectedRecord(record, "the value is not a valid row"));
                 }
                 behind.put(
                         new SinkPartition(record.topic(), record.partition()), record.offset() + 1);

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 
-/** Run by {@link ConnectorDefectsTest} alone. */
+/** Runs the sink kit on the defective sink. Only {@link ConnectorDefectsTest} runs this class. */
 class DefectiveSinkTck extends SinkConnectorTck {
     private final OtherSystem system = new OtherSystem();
 
@@ -43,7 +43,7 @@ class DefectiveSinkTck extends SinkConnectorTck {
         return Duration.ofMillis(200);
     }
 
-    /** The same, leaving positions to the broker. */
+    /** The variant in which the sink buffers rows and the broker stores the positions. */
     static final class Gathering extends DefectiveSinkTck {
         @Override
         protected Map<String, String> settings() {

@@ -16,11 +16,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** Reads rows in their order. */
+/** A source that reads the rows of the in-memory database in order. */
 final class DefectiveSource extends DefectiveConnector implements SourceConnector {
     private static final int MOST = 1_000;
 
-    /** Where a source is that keeps its position by itself. */
+    /** The position after the last poll, used by the defect that ignores committed positions. */
     private int consumed;
 
     DefectiveSource(OtherSystem system, ConnectorDefect defect) {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Run by {@link ConnectorDefectsTest} alone. */
+/** Runs the source kit on the defective source. Only {@link ConnectorDefectsTest} runs it. */
 final class DefectiveSourceTck extends SourceConnectorTck {
     private final OtherSystem system = new OtherSystem();
     private final DefectiveSource source =

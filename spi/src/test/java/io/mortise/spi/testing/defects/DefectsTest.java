@@ -20,8 +20,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import java.util.List;
 
 /**
- * The kit notices each defect in the group that is there for it (with {@code --deep} also in the
- * others that should), and nothing in a good engine.
+ * Tests that the storage kit detects each defect in its designated group, and reports no failures
+ * for a correct engine. With {@code --deep}, every group listed for a defect must detect it.
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DefectsTest {
@@ -44,14 +44,14 @@ class DefectsTest {
             TestExecutionSummary summary = run(group);
             assertThat(summary.getTestsStartedCount()).as(group).isPositive();
             assertThat(summary.getTestsFailedCount())
-                    .as("failures of group %s with an engine that %s", group, defect)
+                    .as("failures of group %s for an engine with the defect %s", group, defect)
                     .isPositive();
         }
     }
 
-    /** What the defects are built with adds none. */
+    /** The wrappers that inject defects must not cause failures when no defect is selected. */
     @Test
-    @Timeout(value = 1200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // five whole groups
+    @Timeout(value = 1200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // Runs five groups.
     void withoutADefectAllIsWell() throws ClassNotFoundException {
         for (String group : List.of("AtDisk", "Promises", "Crashes", "Damage", "Resources")) {
             assertThat(run(group).getFailures()).as(group).isEmpty();

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
-/** Hands everything on; a defect overrides what it does wrong. */
+/** An engine that forwards all calls to a delegate. A defect overrides the calls to break. */
 class ForwardingEngine implements StorageEngine {
     final StorageEngine engine;
 
@@ -20,7 +20,7 @@ class ForwardingEngine implements StorageEngine {
         this.engine = engine;
     }
 
-    /** Around a log that was opened just now. */
+    /** Wraps a newly opened log. The default implementation returns the log unchanged. */
     LogStorage around(LogStorage log) {
         return log;
     }

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Hands everything on; a defect overrides what it does wrong. */
+/** A log that forwards all calls to a delegate. A defect overrides the calls to break. */
 class ForwardingLog implements LogStorage {
     final LogStorage log;
 

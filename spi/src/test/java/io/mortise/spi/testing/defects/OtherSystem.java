@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A database in memory: numbered rows, and positions that are written with them. */
+/** An in-memory database that stores numbered rows, and sink positions together with them. */
 final class OtherSystem {
     private final List<Long> rows = new ArrayList<>();
     private final Map<String, Map<SinkPartition, Long>> positions = new HashMap<>();
@@ -23,7 +23,7 @@ final class OtherSystem {
 
     synchronized void reach() throws RetriableException {
         if (away) {
-            throw new RetriableException("the other system does not answer", null);
+            throw new RetriableException("the external system is unavailable", null);
         }
     }
 
@@ -31,7 +31,7 @@ final class OtherSystem {
         return List.copyOf(rows);
     }
 
-    /** From a row on, as many at most. */
+    /** Returns up to {@code most} rows, starting at index {@code from}. */
     synchronized List<Long> rows(int from, int most) throws RetriableException {
         reach();
         return List.copyOf(rows.subList(from, Math.min(rows.size(), from + most)));
@@ -41,7 +41,7 @@ final class OtherSystem {
         rows.addAll(numbers);
     }
 
-    /** Begins an epoch of a connector; answers its positions. */
+    /** Registers a new task epoch for a connector, and returns the connector's stored positions. */
     synchronized Map<SinkPartition, Long> begin(String connector, long epoch)
             throws RetriableException {
         reach();
@@ -52,11 +52,11 @@ final class OtherSystem {
 
     private void check(String connector, long epoch) {
         if (epoch < epochs.getOrDefault(connector, 0L)) {
-            throw new IllegalStateException("a later task has taken over");
+            throw new IllegalStateException("a newer task has taken over");
         }
     }
 
-    /** One transaction. */
+    /** Writes rows and positions in one transaction. */
     synchronized void write(
             String connector, long epoch, List<Long> numbers, Map<SinkPartition, Long> behind)
             throws RetriableException {

@@ -6,7 +6,7 @@ import io.mortise.spi.storage.LogSlice;
 
 import java.util.List;
 
-/** Any slice. */
+/** A slice with arbitrary offsets and parts. */
 record Slice(long baseOffset, long nextOffset, List<Part> parts) implements LogSlice {
     @Override
     public int sizeInBytes() {

@@ -1,6 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Engines and connectors that each do one thing wrong, and the proof that the kits notice. */
+/**
+ * Storage engines and connectors with one deliberate defect each, and tests that verify that the
+ * compatibility kits detect the defects.
+ */
 @NullMarked
 package io.mortise.spi.testing.defects;
 

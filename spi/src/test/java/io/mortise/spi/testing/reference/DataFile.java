@@ -17,16 +17,22 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Batches of a log in one file, each in a frame: bytes of the batch (4), CRC-32C of log, file,
- * position and batch (4), batch. So a batch that is torn, or lies where another should, or is left
- * from another log, is told from a good one. Beside it lies an index, for those behind a bad frame;
- * without it the frames are read one by one. Guarded by the log's lock.
+ * A file that stores batches of one log. Each batch is stored in a frame: the batch length (4
+ * bytes), a CRC-32C (4 bytes) and the batch. The CRC covers the log number, the file number, the
+ * position and the batch, so it detects batches that are torn, misplaced or left over from another
+ * log.
+ *
+ * <p>A separate index file keeps the batches after a corrupt frame readable. If the index is
+ * missing, the frames are scanned sequentially. Guarded by the log's lock.
  */
 final class DataFile {
     private static final int FRAME = 8;
     private static final int INDEX_ENTRY = 24;
 
-    /** One batch; {@code length} is -1 for a range in which nothing can be told apart. */
+    /**
+     * The offsets and file position of one batch. {@code length} is -1 for a corrupt range whose
+     * batch boundaries are unknown.
+     */
     record Entry(long base, long end, int position, int length) {}
 
     final long number;
@@ -37,7 +43,7 @@ final class DataFile {
     long sizeBytes;
     long maxTimestampMillis = -1;
 
-    /** What is durable of it. */
+    /** The end offset of the durable data in this file. */
     long durableEnd;
 
     int durableFileEnd;
@@ -74,11 +80,11 @@ final class DataFile {
         writer = files.open(path(), OpenMode.CREATE_NEW);
     }
 
-    /** Writes whole batches behind what there is. */
+    /** Appends complete batches at the end of the file. */
     void append(ByteBuffer batches) throws IOException {
         StorageFile file = writer;
         if (file == null) {
-            throw new IllegalStateException("'" + path() + "' is not open to be written");
+            throw new IllegalStateException("'" + path() + "' is not open for writing");
         }
         var frames = new ArrayList<ByteBuffer>();
         var added = new ArrayList<Entry>();
@@ -114,7 +120,7 @@ final class DataFile {
         durableFileEnd = fileEnd;
     }
 
-    /** No more batches: forces what there is, writes the index. */
+    /** Closes the file for appends, after forcing its data and writing its index. */
     void seal() throws IOException {
         if (writer == null) {
             return;
@@ -146,7 +152,10 @@ final class DataFile {
         files.delete(indexPath(log, number));
     }
 
-    /** Finds out what an existing file holds, up to {@code limit}. */
+    /**
+     * Loads the entries of an existing file. Batches after the durable end that the manifest
+     * records are recovered only up to the offset {@code limit}.
+     */
     void load(Manifest.Part known, long limit) throws IOException {
         durableEnd = known.endOffset();
         durableFileEnd = known.fileEnd();
@@ -194,7 +203,7 @@ final class DataFile {
         }
     }
 
-    /** Takes good frames that follow each other. */
+    /** Adds consecutive valid frames to the entries, and stops at the first invalid frame. */
     private void scan(StorageFile file, int untilPosition, long limit) throws IOException {
         ByteBuffer head = ByteBuffer.allocate(FRAME + BatchHeader.SIZE);
         while (fileEnd < untilPosition && file.read(head.clear(), fileEnd) == head.capacity()) {
@@ -218,7 +227,7 @@ final class DataFile {
         }
     }
 
-    /** Reads a batch and checks it. */
+    /** Reads a batch and verifies its length and CRC. */
     ByteBuffer read(Entry entry, Object logName) throws IOException {
         ByteBuffer frame = ByteBuffer.allocate(FRAME + Math.max(0, entry.length));
         try (StorageFile file = files.open(path(), OpenMode.READ)) {
@@ -233,9 +242,9 @@ final class DataFile {
                                 + logName
                                 + ": the batch at offset "
                                 + entry.base
-                                + " fails its CRC in file '"
+                                + " fails its CRC check in file '"
                                 + path()
-                                + "' at "
+                                + "' at position "
                                 + entry.position);
             }
             return batch;

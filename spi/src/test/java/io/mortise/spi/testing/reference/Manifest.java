@@ -20,22 +20,23 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * What a log consists of. It is the one truth: a file that no manifest names is left over, and a
- * change of several files is the replacement of one manifest.
+ * The authoritative list of the data files of a log. A file that no manifest lists is obsolete. A
+ * change to several files takes effect atomically when the manifest is replaced.
  *
- * @param log the log's number, which its files are named by
- * @param startOffset first offset that can be read
- * @param parts data files in order
+ * @param log the number of the log, which is used in its file names
+ * @param startOffset the first offset that can be read
+ * @param parts the data files in offset order
  */
 record Manifest(long log, LogId id, long startOffset, List<Part> parts) {
     private static final int MAGIC = 0x4D4F5246;
     private static final int VERSION = 1;
 
     /**
-     * One data file.
+     * The manifest entry for one data file.
      *
-     * @param endOffset one past the last offset that was durable when this was written
-     * @param fileEnd bytes of it that were durable then
+     * @param endOffset the offset after the last record that was durable when the manifest was
+     *     written
+     * @param fileEnd the number of bytes of the file that were durable at that time
      */
     record Part(long file, long baseOffset, long endOffset, int fileEnd) {}
 
@@ -43,7 +44,7 @@ record Manifest(long log, LogId id, long startOffset, List<Part> parts) {
         return log + ".log";
     }
 
-    /** Puts it in the place of the one before: durable, and all or nothing. */
+    /** Replaces the previous manifest atomically and durably. */
     void write(FileLayer files) throws IOException {
         String path = path(log);
         try (StorageFile file = files.open(path + ".new", OpenMode.WRITE)) {
@@ -51,7 +52,7 @@ record Manifest(long log, LogId id, long startOffset, List<Part> parts) {
             file.write(encoded(), 0);
             file.force();
         }
-        files.forceDirectory(""); // the data files that it names, before it names them
+        files.forceDirectory(""); // The listed data files must be durable before the rename.
         files.rename(path + ".new", path);
         files.forceDirectory("");
     }
@@ -78,7 +79,7 @@ record Manifest(long log, LogId id, long startOffset, List<Part> parts) {
             int read = file.read(in, 0);
             in.flip();
             if (read < 16 || in.getInt(0) != MAGIC) {
-                throw new CorruptLogException("file '" + path + "' is no manifest of a log");
+                throw new CorruptLogException("file '" + path + "' is not a log manifest");
             }
             if (in.getInt(4) > VERSION) {
                 throw new IOException(
@@ -86,12 +87,12 @@ record Manifest(long log, LogId id, long startOffset, List<Part> parts) {
                                 + path
                                 + "' has version "
                                 + in.getInt(4)
-                                + ", this engine understands up to "
+                                + ", but this engine supports versions up to "
                                 + VERSION);
             }
             ByteBuffer body = in.duplicate().position(read - 4);
             if (in.getInt(read - 4) != crc(body)) {
-                throw new CorruptLogException("file '" + path + "' fails its CRC");
+                throw new CorruptLogException("file '" + path + "' fails its CRC check");
             }
             Manifest found = decoded(in.position(8));
             if (!path.equals(path(found.log))) {
@@ -121,7 +122,7 @@ record Manifest(long log, LogId id, long startOffset, List<Part> parts) {
         return new Manifest(log, id, startOffset, parts);
     }
 
-    /** Of everything before the position. */
+    /** Returns the CRC-32C of the bytes before the buffer's position. */
     private static int crc(ByteBuffer buffer) {
         var crc = new CRC32C();
         crc.update(buffer.duplicate().flip());

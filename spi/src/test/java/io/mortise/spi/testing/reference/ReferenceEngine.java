@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Logs with files of their own. Locks: the engine's, for which logs there are; then a log's, for
- * all that it does, I/O included.
+ * A storage engine that keeps each log in separate files. The engine's lock guards the set of logs
+ * and is acquired before a log's lock. A log's lock guards all of that log's operations, including
+ * I/O.
  */
 final class ReferenceEngine implements StorageEngine {
     private final FileLayer files;
@@ -28,7 +29,7 @@ final class ReferenceEngine implements StorageEngine {
     private final Metrics.Counter appendedBytes;
     private final Map<LogId, ReferenceLog> logs = new ConcurrentHashMap<>();
 
-    /** Logs with appends that are not completed at their level. */
+    /** The logs whose appends have not yet reached their configured durability level. */
     private final Set<ReferenceLog> round = ConcurrentHashMap.newKeySet();
 
     private long nextLog = 1;
@@ -82,7 +83,7 @@ final class ReferenceEngine implements StorageEngine {
     static void requireLevel(LogId id, LogConfig config) {
         if (config.durability() == Durability.NONE) {
             throw new IllegalArgumentException(
-                    "log " + id + " asks for durability NONE, which stores nothing");
+                    "log " + id + " requests durability NONE, which this engine does not support");
         }
     }
 
@@ -128,13 +129,18 @@ final class ReferenceEngine implements StorageEngine {
         round.add(log);
     }
 
-    /** Nobody may be told of anything that this round held. */
+    /**
+     * Fails every log of the current round, so that none of the round's appends is acknowledged.
+     */
     void fail(IOException failure) {
         round.forEach(log -> log.fail(failure));
         round.clear();
     }
 
-    /** Bytes are with the operating system since they were appended. */
+    /**
+     * Completes the round for logs that need no force. There is nothing to write, because each
+     * append passes its bytes to the operating system immediately.
+     */
     @Override
     public void flush() {
         round.removeIf(log -> log.completedUnforced());

@@ -5,7 +5,7 @@ package io.mortise.spi.testing.reference;
 import io.mortise.spi.storage.StorageEngineProvider;
 import io.mortise.spi.testing.tck.LogStorageTck;
 
-/** The reference engine passes the kit: this is all that a plugin's test says. */
+/** Runs the storage compatibility kit on the engine. A plugin needs no more test code than this. */
 class ReferenceEngineTest extends LogStorageTck {
     @Override
     protected StorageEngineProvider provider() {

@@ -22,9 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One log: a manifest and the data files that it names, of which the last may grow. Files are never
- * changed but at their end: truncation and replacement write new ones and swap the manifest. One
- * monitor guards all.
+ * One log, which consists of a manifest and the data files that it lists. Only the last file grows,
+ * and existing data is never modified in place: truncation and replacement write new files and then
+ * replace the manifest. The log's monitor guards all state.
  */
 final class ReferenceLog implements LogStorage {
     private final ReferenceEngine engine;
@@ -36,7 +36,7 @@ final class ReferenceLog implements LogStorage {
     private long startOffset;
     private long endOffset;
 
-    /** The end that is promised at the log's level. */
+    /** The end offset of the data that has reached the log's durability level. */
     private long completeEnd = Long.MAX_VALUE;
 
     private long nextFile = 1;
@@ -66,13 +66,16 @@ final class ReferenceLog implements LogStorage {
         open = true;
     }
 
-    /** Reads the manifest and what it names; drops what was not completed before a failure. */
+    /**
+     * Loads the manifest and its data files. After a failure, discards the appends that had not
+     * reached the log's durability level.
+     */
     private void load() throws IOException {
         for (DataFile part : parts) {
             part.release();
         }
         if (loaded && !files.exists(Manifest.path(number))) {
-            // a deletion that failed half-way did not take place
+            // A deletion failed partway, so restore the manifest to undo it.
             new Manifest(number, id, startOffset, named(parts)).write(files);
         }
         Manifest manifest = Manifest.read(files, Manifest.path(number));
@@ -112,8 +115,8 @@ final class ReferenceLog implements LogStorage {
     }
 
     /**
-     * What lies behind the durable end of the last file was found, but may not be on the medium,
-     * and bytes of no batch may follow it: so it is written anew.
+     * Rewrites the last file if it has batches after its durable end, or if the log has failed.
+     * Such batches are readable but may not be on the medium, and invalid bytes may follow them.
      */
     private void settle() throws IOException {
         DataFile last = parts.isEmpty() ? null : parts.getLast();
@@ -134,7 +137,9 @@ final class ReferenceLog implements LogStorage {
         return batches;
     }
 
-    /** Puts one new, durable file in the place of some. */
+    /**
+     * Replaces the files from index {@code first} to {@code past - 1} with one new durable file.
+     */
     private void replaceParts(int first, int past, List<ByteBuffer> batches) throws IOException {
         List<DataFile> old = List.copyOf(parts.subList(first, past));
         DataFile fresh = written(old.getFirst().baseOffset, batches, old.getLast().endOffset);
@@ -144,7 +149,7 @@ final class ReferenceLog implements LogStorage {
         commit(startOffset, next);
     }
 
-    /** Makes a new list of files the log's, then forgets those that are not on it. */
+    /** Writes a manifest with the new list of files, then deletes the files that are not listed. */
     private void commit(long start, List<DataFile> next) throws IOException {
         try {
             new Manifest(number, id, start, named(next)).write(files);
@@ -160,7 +165,7 @@ final class ReferenceLog implements LogStorage {
                 }
             }
         } catch (IOException unknown) {
-            failure = unknown; // which of the two the disk has is found out at the next opening
+            failure = unknown; // Reopening the log determines which manifest is on the disk.
             throw unknown;
         }
     }
@@ -175,15 +180,15 @@ final class ReferenceLog implements LogStorage {
         requireHealthy();
         if (epoch < leaderEpoch || baseOffset != endOffset || endOf(batches, baseOffset) != end) {
             throw new IllegalArgumentException(
-                    "log "
+                    "invalid append to log "
                             + id
-                            + " under epoch "
+                            + " with epoch "
                             + leaderEpoch
-                            + " ends at "
+                            + " and end offset "
                             + endOffset
-                            + "; the append is of epoch "
+                            + ": the append has epoch "
                             + epoch
-                            + ", from "
+                            + " and offsets "
                             + baseOffset
                             + " to "
                             + end);
@@ -202,7 +207,10 @@ final class ReferenceLog implements LogStorage {
         }
     }
 
-    /** One past the last offset of whole batches without a gap between them; -1 if they are not. */
+    /**
+     * Returns the offset after the last batch, or -1 if the buffer does not consist of complete,
+     * contiguous batches that start at {@code base}.
+     */
     private static long endOf(ByteBuffer batches, long base) {
         long next = base;
         int at = batches.position();
@@ -228,7 +236,7 @@ final class ReferenceLog implements LogStorage {
         return fresh;
     }
 
-    /** Whether the round is over for this log without a force. */
+    /** Completes the round and returns true if the log's durability level requires no force. */
     synchronized boolean completedUnforced() {
         if (config.durability() == Durability.DISK) {
             return false;
@@ -255,9 +263,9 @@ final class ReferenceLog implements LogStorage {
             throw new OffsetOutOfRangeException(
                     "log "
                             + id
-                            + " was asked for offset "
+                            + " cannot read offset "
                             + offset
-                            + ", it has "
+                            + ": the valid range is "
                             + startOffset
                             + " to "
                             + endOffset);
@@ -325,7 +333,7 @@ final class ReferenceLog implements LogStorage {
         ReferenceEngine.requireLevel(id, newConfig);
         requireHealthy();
         if (newConfig.durability() != Durability.DISK && config.durability() == Durability.DISK) {
-            forceOrFail(); // what was appended under DISK was promised under DISK
+            forceOrFail(); // Data appended at level DISK must still become durable.
         }
         config = newConfig;
         engine.appended(this, 0);
@@ -358,7 +366,7 @@ final class ReferenceLog implements LogStorage {
         completeEnd = Math.min(completeEnd, endOffset);
     }
 
-    /** Writes what is kept of one file anew, as the last one. */
+    /** Rewrites one file with only the batches before the offset, and drops all later files. */
     private void cut(int index, long offset) throws IOException {
         DataFile part = parts.get(index);
         long end = offset;
@@ -372,7 +380,7 @@ final class ReferenceLog implements LogStorage {
         commit(startOffset, next);
     }
 
-    /** A new file, durable. */
+    /** Writes the batches to a new file and makes it durable. */
     private DataFile written(long base, List<ByteBuffer> batches, long end) throws IOException {
         var fresh = new DataFile(files, number, nextFile++, base);
         fresh.create();
@@ -443,15 +451,16 @@ final class ReferenceLog implements LogStorage {
             throw new IllegalArgumentException(
                     "log "
                             + id
-                            + " has "
+                            + " has offsets "
                             + startOffset
                             + " to "
                             + completeEnd
-                            + "; what is to replace "
+                            + "; cannot replace "
                             + from
                             + " to "
                             + to
-                            + " must be whole batches in order in that range, between batches");
+                            + ": the range must lie on batch boundaries in the log, and the new"
+                            + " batches must be complete, ordered and within the range");
         }
     }
 
@@ -506,7 +515,8 @@ final class ReferenceLog implements LogStorage {
         }
         if (failure != null) {
             throw new LogFailedException(
-                    "log " + id + " must be opened anew: " + failure.getMessage(), failure);
+                    "log " + id + " has failed and must be reopened: " + failure.getMessage(),
+                    failure);
         }
     }
 }

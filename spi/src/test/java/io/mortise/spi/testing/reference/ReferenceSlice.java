@@ -7,7 +7,10 @@ import io.mortise.spi.storage.LogSlice;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Copies of batches: nothing to give back, whatever becomes of the log. */
+/**
+ * A slice that holds copies of batches. It remains valid after any change to the log, and has no
+ * resources to release.
+ */
 record ReferenceSlice(long baseOffset, long nextOffset, List<Part> parts) implements LogSlice {
     static ReferenceSlice of(long base, long next, List<ByteBuffer> batches) {
         return new ReferenceSlice(

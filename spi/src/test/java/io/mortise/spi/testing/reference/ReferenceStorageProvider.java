@@ -8,7 +8,10 @@ import io.mortise.spi.storage.StorageEngineProvider;
 
 import java.io.IOException;
 
-/** Offers the engine {@code reference}; a plugin names its provider in a service file. */
+/**
+ * The entry point of the plugin, which names and opens the engine. A plugin registers its provider
+ * in a service file.
+ */
 public final class ReferenceStorageProvider implements StorageEngineProvider {
     @Override
     public String name() {

@@ -1,9 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The smallest engine that keeps all promises: an example to begin with, and what the kit is tried
- * on. It forces one file for each log and keeps an entry in memory for each batch, so it is no
- * engine for production.
+ * A minimal storage engine that meets the whole storage contract. It is a starting point for new
+ * engines and is used to test the compatibility kit. It is not suitable for production, because it
+ * forces one file per log and keeps an entry in memory for every batch.
  */
 @NullMarked
 package io.mortise.spi.testing.reference;

@@ -26,7 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Readers beside the writer, and beside everything that changes a log under them. */
+/** Tests reads that run concurrently with appends and with all other changes to a log. */
 abstract class ConcurrencyGroup extends Group {
     private static final int READERS = 3;
 
@@ -34,13 +34,15 @@ abstract class ConcurrencyGroup extends Group {
         super(kit);
     }
 
-    /** What is done while others read. */
+    /** An action that runs while other threads read the log. */
     @FunctionalInterface
     private interface Work {
         void run() throws IOException;
     }
 
-    /** Runs readers until the work is done; gives how many batches they checked. */
+    /**
+     * Runs the work with concurrent readers, and returns the number of batches that they checked.
+     */
     private static long beside(LogStorage log, Work work) throws Exception {
         var done = new AtomicBoolean();
         Callable<Long> reader = () -> readUntil(log, done);
@@ -62,12 +64,15 @@ abstract class ConcurrencyGroup extends Group {
         }
     }
 
-    /** Reads whatever there is, over and over; a refusal is fair, a wrong byte is not. */
+    /**
+     * Reads the whole log repeatedly until the work is done. A read may fail, but must never return
+     * incorrect bytes.
+     */
     private static long readUntil(LogStorage log, AtomicBoolean done) {
         long checked = 0;
         boolean last;
         do {
-            last = done.get(); // then once more through all of it
+            last = done.get(); // After the work is done, read the whole log once more.
             long next = log.startOffset();
             try {
                 while (next < log.endOffset()) {
@@ -83,7 +88,10 @@ abstract class ConcurrencyGroup extends Group {
         return checked;
     }
 
-    /** Each batch must be just what was appended under its epoch at its offset. */
+    /**
+     * Checks that each batch equals the batch that was appended for its epoch and offset, and
+     * returns the number of batches.
+     */
     private static int check(LogSlice slice) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(TestBatches.bytes(slice));
         int batches = 0;
@@ -173,7 +181,7 @@ abstract class ConcurrencyGroup extends Group {
         assertThat(log.endOffset()).isEqualTo(60 + 39 * 5);
     }
 
-    /** Puts batches of a newer epoch, two of three, in the place of the first half. */
+    /** Replaces the first half of the log with batches of a newer epoch, omitting every third. */
     private static void compact(LogStorage log, int epoch) throws IOException {
         var fresh = new ArrayList<ByteBuffer>();
         long half = log.endOffset() / 2;
@@ -201,7 +209,7 @@ abstract class ConcurrencyGroup extends Group {
         }
     }
 
-    /** One reader waits for the disk for ever; other logs do not notice. */
+    /** A read that is blocked on the disk must not block operations on other logs. */
     @Test
     void aReadThatWaitsForTheDiskHoldsUpNoOtherLog() throws Exception {
         requireSimulatedFiles();
@@ -232,7 +240,7 @@ abstract class ConcurrencyGroup extends Group {
         }
     }
 
-    /** Holds reads of the threads that say so. */
+    /** A file layer that blocks reads on threads that have set the thread-local flag. */
     private static final class Stalling extends ForwardingFileLayer {
         private final ThreadLocal<Boolean> stalling;
         private final CountDownLatch held;
@@ -265,7 +273,7 @@ abstract class ConcurrencyGroup extends Group {
         }
     }
 
-    /** Slices of one log, open through everything at once. */
+    /** Open slices must remain readable through truncation, retention and deletion of their log. */
     @Test
     void slicesOutliveWhateverComes() throws IOException {
         World world = world(1).open();

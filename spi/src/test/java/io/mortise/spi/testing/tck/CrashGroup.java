@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.util.Random;
 
-/** The power fails, or the process dies, at each operation of the disk in turn. */
+/** Tests recovery from a power loss or a process kill at each disk operation in turn. */
 abstract class CrashGroup extends Group {
     private static final int EVERY = Boolean.getBoolean("mortise.deep") ? 1 : 3;
 
@@ -27,7 +27,7 @@ abstract class CrashGroup extends Group {
         requireSimulatedFiles();
     }
 
-    /** Counts operations that change something, and ends the world at one of them. */
+    /** Counts disk operations other than reads, and fails all of them from a given index on. */
     private static final class CountDown {
         private final int at;
         int count;
@@ -46,7 +46,7 @@ abstract class CrashGroup extends Group {
                 if (last.isEmpty()) {
                     last = operation + " of '" + path + "'";
                 }
-                throw new IOException("the power is gone");
+                throw new IOException("simulated power loss");
             }
         }
     }
@@ -57,7 +57,7 @@ abstract class CrashGroup extends Group {
         int total = countAll();
         assertThat(total).isGreaterThan(20);
         for (int at = 0; at < total; at++) {
-            failAt(at, "nothing unforced kept", Survival.NOTHING);
+            failAt(at, "all unforced data lost", Survival.NOTHING);
             if (at % EVERY == 0) {
                 failAt(at, "seed " + at, Survival.random(new Random(at)));
             }
@@ -81,7 +81,7 @@ abstract class CrashGroup extends Group {
         scenario.verify(when);
         scenario.goOn();
         world.crash();
-        scenario.verify(when + ", then again");
+        scenario.verify(when + ", after a second power loss");
         done(world);
     }
 
@@ -104,12 +104,12 @@ abstract class CrashGroup extends Group {
             var scenario = new Scenario(world, Durability.OS);
             var power = new CountDown(world, at);
             run(scenario, power);
-            String when = "process died at operation " + at + " (" + power.last + ")";
+            String when = "process killed at operation " + at + " (" + power.last + ")";
             world.kill();
             scenario.verify(when);
             scenario.goOn();
             world.kill();
-            scenario.verify(when + ", then again");
+            scenario.verify(when + ", after a second kill");
             done(world);
         }
     }
@@ -143,7 +143,7 @@ abstract class CrashGroup extends Group {
         scenario.verify(when + " (" + power.last + ")");
         scenario.goOn();
         world.crash();
-        scenario.verify(when + ", then again");
+        scenario.verify(when + ", after another power loss");
         done(world);
         return opened ? Math.min(total, power.count) : total;
     }

@@ -25,7 +25,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Bytes on the disk change by themselves: nothing wrong is ever served, and what is right is. */
+/**
+ * Tests corruption of data on the disk. The engine must never return corrupt data, and must still
+ * return the data that is intact.
+ */
 abstract class DamageGroup extends Group {
     private static final int LOGS = 3;
 
@@ -60,14 +63,17 @@ abstract class DamageGroup extends Group {
         whole.harness.kill();
     }
 
-    /** The same disk once more. */
+    /** Returns a new test environment with a copy of the undamaged disk. */
     private World copy() {
         World copy = world(2);
         copy.files.takeOver(whole.files);
         return copy;
     }
 
-    /** Whether all is served; what is served is always right, and nothing is left out silently. */
+    /**
+     * Opens the engine and returns true if every batch can be read. Fails the test if the engine
+     * returns incorrect data or omits data without reporting it.
+     */
     private boolean serves(World world, String what) {
         try {
             world.open();
@@ -90,7 +96,13 @@ abstract class DamageGroup extends Group {
             return 0;
         }
         assertThat(log.endOffset() == 24 || reports(world))
-                .as(what + ": log " + number + " ends at " + log.endOffset() + ", silently")
+                .as(
+                        what
+                                + ": log "
+                                + number
+                                + " ends at offset "
+                                + log.endOffset()
+                                + " instead of 24, but the engine reports no damage")
                 .isTrue();
         int served = 0;
         for (int offset = 0; offset < Math.min(24, log.endOffset()); offset++) {
@@ -107,11 +119,13 @@ abstract class DamageGroup extends Group {
         }
     }
 
-    /** The ability {@link CheckableStorage}, where it is declared. */
+    /** An engine that implements {@link CheckableStorage} must report damaged batches. */
     @Test
     void aCheckFindsWhatIsDamaged() throws IOException {
         World intact = copy().open();
-        assumeTrue(intact.engine() instanceof CheckableStorage, "the engine does not check itself");
+        assumeTrue(
+                intact.engine() instanceof CheckableStorage,
+                "the engine does not implement CheckableStorage");
         assertThat(((CheckableStorage) intact.engine()).check()).isEmpty();
         for (int number = 0; number < LOGS; number++) {
             World world = copy();
@@ -119,7 +133,7 @@ abstract class DamageGroup extends Group {
             world.open();
             LogId id = World.id(number);
             assertThat(((CheckableStorage) world.engine()).check())
-                    .as("log %s, %s", id, where)
+                    .as("problems reported by check() for log %s, damaged in %s", id, where)
                     .anyMatch(problem -> id.equals(problem.log()) && covers(problem, 11))
                     .allMatch(problem -> !problem.problem().isEmpty())
                     .allMatch(problem -> !problem.remedy().isEmpty());
@@ -155,10 +169,11 @@ abstract class DamageGroup extends Group {
             int position = random.nextInt(length(whole, path));
             World world = copy();
             world.files.flipBit(path, position, random.nextInt(8));
-            detected += serves(world, "bit flipped at " + position + " of " + path) ? 0 : 1;
+            detected +=
+                    serves(world, "bit flipped at position " + position + " of " + path) ? 0 : 1;
             done(world);
         }
-        assertThat(detected).as("flipped bits that were noticed").isPositive();
+        assertThat(detected).as("number of flipped bits that the engine detected").isPositive();
     }
 
     @Test
@@ -180,7 +195,15 @@ abstract class DamageGroup extends Group {
                     0,
                     Math.min(512, length(whole, from) - source));
             world.files.damage(to, target, sector);
-            serves(world, source + " of " + from + " written to " + target + " of " + to);
+            serves(
+                    world,
+                    source
+                            + " is the position in "
+                            + from
+                            + " of a sector that was misdirected to position "
+                            + target
+                            + " in "
+                            + to);
             done(world);
         }
     }
@@ -195,7 +218,7 @@ abstract class DamageGroup extends Group {
             int position = random.nextInt((length(whole, path) + 511) / 512) * 512;
             World world = copy();
             world.files.damage(path, position, new byte[512]);
-            serves(world, "zeros at " + position + " of " + path);
+            serves(world, "sector zeroed at position " + position + " of " + path);
             done(world);
         }
     }
@@ -218,7 +241,10 @@ abstract class DamageGroup extends Group {
         }
     }
 
-    /** Flips a bit of byte {@code at} of a batch, wherever its bytes are found. */
+    /**
+     * Flips a bit in byte {@code at} of every copy of a batch on the disk, and returns a
+     * description of the damaged locations.
+     */
     private static String find(World world, byte[] batch, int at) throws IOException {
         var found = new ArrayList<String>();
         for (String path : world.files.files()) {
@@ -229,14 +255,14 @@ abstract class DamageGroup extends Group {
                 from = indexOf(bytes, batch, from + 1);
             }
         }
-        assumeFalse(found.isEmpty(), "the engine does not keep the bytes of a batch together");
+        assumeFalse(found.isEmpty(), "the engine does not store the bytes of a batch contiguously");
         return found.toString();
     }
 
     private void damageOne(int number, int at) throws IOException {
         World world = copy();
         String where = find(world, expected.get(number).get(11), at);
-        String what = "log " + number + ", byte " + at + " of a batch, " + where;
+        String what = "log " + number + ", byte " + at + " of a batch damaged in " + where;
         world.open();
         LogStorage log = world.log(number, strongest());
         assertThatThrownBy(() -> log.read(11, Long.MAX_VALUE, 1).close(), what)
@@ -246,7 +272,7 @@ abstract class DamageGroup extends Group {
         for (int other = 0; other < LOGS; other++) {
             int served = servedOf(world, other, what);
             assertThat(served)
-                    .as(what + ": served of log " + other)
+                    .as(what + ": number of readable batches in log " + other)
                     .isGreaterThanOrEqualTo(other == number ? 8 : 24);
         }
         done(world);
@@ -258,11 +284,11 @@ abstract class DamageGroup extends Group {
             World world = copy().open();
             byte[] batch = expected.get(number).get(11);
             LogStorage log = world.log(number, strongest());
-            String what = "log " + number + ", " + find(world, batch, 70);
+            String what = "log " + number + ", damaged in " + find(world, batch, 70);
             serves(log, 11, batch, what);
             for (int offset = 0; offset < 5; offset++) {
                 assertThat(serves(log, offset, expected.get(number).get(offset), what))
-                        .as(what + ", offset " + offset)
+                        .as(what + ": the intact batch must be readable at offset " + offset)
                         .isTrue();
             }
             done(world);
@@ -272,15 +298,19 @@ abstract class DamageGroup extends Group {
     @Test
     void whatCanBeMadeAnewIsMadeAnew() throws IOException {
         List<String> made = whole.files.files().stream().filter(kit::rebuilds).toList();
-        assumeFalse(made.isEmpty(), "the engine declares no file that it can make anew");
+        assumeFalse(made.isEmpty(), "the engine declares no file that it can rebuild");
         for (String path : made) {
             World lost = copy();
             lost.files.delete(path);
-            assertThat(serves(lost, "without " + path)).as("without " + path).isTrue();
+            assertThat(serves(lost, "after deleting " + path))
+                    .as("all batches must be readable after deleting " + path)
+                    .isTrue();
             done(lost);
             World torn = copy();
             torn.files.damage(path, length(torn, path) / 2, new byte[] {1, 2, 3, 4, 5});
-            assertThat(serves(torn, "damaged " + path)).as("damaged " + path).isTrue();
+            assertThat(serves(torn, "after damaging " + path))
+                    .as("all batches must be readable after damaging " + path)
+                    .isTrue();
             done(torn);
         }
     }

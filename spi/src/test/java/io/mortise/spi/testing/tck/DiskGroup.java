@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 
-/** The disk is full, fails, or is slow. */
+/** Tests an engine on a disk that is full, failing or slow. */
 abstract class DiskGroup extends Group {
     DiskGroup(LogStorageTck kit) {
         super(kit);
@@ -34,7 +34,9 @@ abstract class DiskGroup extends Group {
         byte[] before = fill(world, log, 20, 900, 5);
         world.files.capacityBytes(world.files.usedBytes() + 2_000_000);
         assertThatThrownBy(() -> appendUntilRefused(world, log))
-                .as("64 MB went to a disk of 2 MB, or beyond the engine's own bound")
+                .as(
+                        "appending 64 MB must fail on a disk with 2 MB free, or at the engine's own"
+                                + " size limit")
                 .isInstanceOf(IOException.class);
         log.close();
         LogStorage full = world.log(1, strongest());
@@ -59,7 +61,7 @@ abstract class DiskGroup extends Group {
         }
     }
 
-    /** Also where the disk fills up at a small write of the engine's own. */
+    /** The engine must recover wherever the disk fills up, even during a small internal write. */
     @Test
     void theDiskMayFillUpAnywhere() throws IOException {
         requireFiles();
@@ -78,7 +80,9 @@ abstract class DiskGroup extends Group {
             world.files.capacityBytes(Long.MAX_VALUE);
             world.kill();
             LogStorage again = world.log(1, strongest());
-            assertThat(again.endOffset()).as("with room for %d", room).isGreaterThanOrEqualTo(20);
+            assertThat(again.endOffset())
+                    .as("end offset after the disk filled up with %d bytes free", room)
+                    .isGreaterThanOrEqualTo(20);
             assertThat(TestBatches.readAll(again, 3, 100_000))
                     .startsWith(java.util.Arrays.copyOfRange(before, 3 * 961, before.length));
             fill(world, again, 5, 900, 1);
@@ -100,14 +104,14 @@ abstract class DiskGroup extends Group {
                                 world.engine().flush();
                                 world.engine().force();
                             })
-                    .as("batches of %d bytes", size)
+                    .as("a failed force must be reported, with batches of %d bytes", size)
                     .isInstanceOf(IOException.class);
             world.files.calm();
             assertThatThrownBy(() -> TestBatches.append(log, EPOCH, 1, size, 78))
-                    .as("append to a log that failed")
+                    .as("an append to a failed log must throw")
                     .isInstanceOf(IOException.class);
             assertThatThrownBy(() -> log.read(10, Long.MAX_VALUE, 1).close())
-                    .as("read of what the failed round held")
+                    .as("a read of data from the failed round must throw")
                     .isInstanceOf(IOException.class);
             log.close();
             LogStorage again = world.log(1, Durability.DISK);
@@ -122,7 +126,7 @@ abstract class DiskGroup extends Group {
         }
     }
 
-    /** Each operation of the disk fails once; logs that refuse are opened anew. */
+    /** Fails each disk operation in turn, then restarts the engine and verifies its logs. */
     @Test
     void eachOperationMayFail() throws IOException {
         requireFiles();
@@ -151,7 +155,8 @@ abstract class DiskGroup extends Group {
             } else {
                 world.kill();
             }
-            scenario.verify("operation " + at + " failed (" + failed[0] + "), then again");
+            scenario.verify(
+                    "operation " + at + " failed (" + failed[0] + "), after a second restart");
             done(world);
         }
     }
@@ -162,12 +167,12 @@ abstract class DiskGroup extends Group {
                 (operation, path) -> {
                     if (operation != Operation.READ && left[0]-- == 0) {
                         failed[0] = operation + " of '" + path + "'";
-                        throw new IOException("injected");
+                        throw new IOException("injected disk failure");
                     }
                 });
     }
 
-    /** A log that failed says so until it is opened anew in the same engine. */
+    /** A failed log must be usable again after it is reopened, without a restart of the engine. */
     @Test
     void aFailedLogIsOpenedAnewInTheSameEngine() throws IOException {
         requireFiles();

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** What the groups of tests share. */
+/** The base class of the kit's test groups, with their shared helper methods. */
 abstract class Group {
     static final int EPOCH = World.EPOCH;
 
@@ -35,20 +35,20 @@ abstract class Group {
         worlds.forEach(World::close);
     }
 
-    /** A world whose engine is not open yet. */
+    /** Creates a test environment whose engine is not yet open. It is closed after the test. */
     final World world(long seed) {
         var world = new World(kit, seed);
         worlds.add(world);
         return world;
     }
 
-    /** Forgets a world in a test that needs many. */
+    /** Closes a test environment early, for tests that create many of them. */
     final void done(World world) {
         world.close();
         worlds.remove(world);
     }
 
-    /** Twenty times as many with {@code --deep}. */
+    /** Returns the number of seeds to try: {@code count}, or 20 times that with {@code --deep}. */
     static int seeds(int count) {
         return Boolean.getBoolean("mortise.deep") ? count * 20 : count;
     }
@@ -58,11 +58,11 @@ abstract class Group {
                 StorageEngine engine = world.open().engine()) {
             return Set.copyOf(engine.durabilities());
         } catch (IOException failure) {
-            throw new AssertionError("the engine does not open on an empty disk", failure);
+            throw new AssertionError("the engine failed to open on an empty disk", failure);
         }
     }
 
-    /** The strongest level that the engine declares. */
+    /** Returns the strongest durability level that the engine declares. */
     final Durability strongest() {
         Durability strongest = Durability.NONE;
         for (Durability each : levels()) {
@@ -71,24 +71,30 @@ abstract class Group {
         return strongest;
     }
 
-    /** Skips the test unless the engine declares the level. */
+    /** Skips the test unless the engine declares the durability level. */
     final void requireLevel(Durability level) {
-        assumeTrue(levels().contains(level), () -> "the engine does not declare " + level);
+        assumeTrue(
+                levels().contains(level), () -> "the engine does not declare durability " + level);
     }
 
-    /** Skips the test unless the disk can be spoilt. */
+    /**
+     * Skips the test unless the engine uses the simulated disk, on which faults can be injected.
+     */
     final void requireSimulatedFiles() {
-        assumeFalse(kit.keepsOwnFiles(), "the engine keeps files of its own");
+        assumeFalse(kit.keepsOwnFiles(), "the engine bypasses the simulated disk");
     }
 
-    /** Skips the test unless the engine declares a level that outlives it. */
+    /** Skips the test unless the engine declares a durability level that survives a restart. */
     final void requireFiles() {
         assumeTrue(
                 strongest().compareTo(Durability.OS) >= 0,
-                "the engine declares nothing that outlives it");
+                "the engine declares neither durability OS nor DISK");
     }
 
-    /** Appends batches of one record and gives their bytes. */
+    /**
+     * Appends batches of one record each, ending a round after every {@code perRound} batches and
+     * after the last. Returns the bytes of all batches.
+     */
     static byte[] fill(World world, LogStorage log, int batches, int size, int perRound)
             throws IOException {
         var all = new ByteArrayOutputStream();
@@ -102,12 +108,12 @@ abstract class Group {
         return all.toByteArray();
     }
 
-    /** The bytes from the start of a log. */
+    /** Reads all bytes of a log from its start offset. */
     static byte[] all(LogStorage log) throws IOException {
         return TestBatches.readAll(log, log.startOffset(), 3000);
     }
 
-    /** Slices that cover a log. */
+    /** Returns open slices that together cover the whole log. The caller must close them. */
     static List<LogSlice> lend(LogStorage log) throws IOException {
         var slices = new ArrayList<LogSlice>();
         for (long next = log.startOffset();
@@ -118,7 +124,7 @@ abstract class Group {
         return slices;
     }
 
-    /** The bytes of slices, which are closed. */
+    /** Returns the concatenated bytes of the slices, and closes the slices. */
     static byte[] giveBack(List<LogSlice> slices) throws IOException {
         var held = new ByteArrayOutputStream();
         for (LogSlice slice : slices) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Nested;
 import java.util.Map;
 
 /**
- * The compatibility kit for storage engines. Extend it, say how the engine is made, and run it:
+ * The compatibility kit for storage engines. Extend this class and supply the engine's provider:
  *
  * <pre>{@code
  * class MyEngineTest extends LogStorageTck {
@@ -22,44 +22,52 @@ import java.util.Map;
  * }
  * }</pre>
  *
- * <p>What the engine declares ({@link StorageEngine#durabilities}) must work: MEMORY lives as long
- * as the engine, OS outlives its process, DISK a loss of power at any moment; what it does not
- * declare must be refused. Groups that need a level that is not declared are skipped. Files, time
- * and scheduler are simulated, and all failures are drawn from seeds that a failing test names.
- * {@code -Dmortise.deep=true} tries many more.
+ * <p>Every durability level that the engine declares in {@link StorageEngine#durabilities} must
+ * work. MEMORY data lasts as long as the engine, OS data survives a process kill, and DISK data
+ * survives a power loss at any moment. The engine must reject levels that it does not declare, and
+ * test groups that need such a level are skipped.
+ *
+ * <p>The files, the clock and the scheduler are simulated. All injected failures derive from seeds,
+ * which a failing test reports. {@code -Dmortise.deep=true} tries many more seeds.
  */
 public abstract class LogStorageTck {
-    /** The engine under test. */
+    /** Returns the provider of the engine under test. */
     protected abstract StorageEngineProvider provider();
 
-    /** All settings of the plugin, small enough that a few megabytes meet its limits. */
+    /**
+     * Returns the complete settings of the plugin. Choose limits that are small enough for a few
+     * megabytes of data to reach them.
+     */
     protected Map<String, String> settings() {
         return Map.of();
     }
 
     /**
-     * Whether the engine stands on a library that writes files by itself, in {@link
-     * io.mortise.spi.storage.StorageContext#directory}, and brings native code. It then runs in
-     * real directories, its process can die, and everything that needs a simulated disk (loss of
-     * power, damage, faults of the disk) or that its classes can go is skipped.
+     * Returns true if the engine is built on a native library that writes files directly in {@link
+     * io.mortise.spi.storage.StorageContext#directory}. The kit then uses real directories and
+     * simulates only process kills. It skips the tests that need a simulated disk (power loss,
+     * corruption and disk faults) and the class unloading test.
      */
     protected boolean keepsOwnFiles() {
         return false;
     }
 
-    /** The most files that are open while so many logs with so many extents in all are. */
+    /**
+     * Returns the maximum number of files that the engine keeps open for the given number of open
+     * logs and their total number of extents.
+     */
     protected int greatestOpenFiles(int logs, int extents) {
         return logs + 50;
     }
 
-    /** Whether a file holds nothing that the engine cannot make anew from its other files. */
+    /** Returns true if the engine can rebuild the given file from its other files. */
     protected boolean rebuilds(String path) {
         return false;
     }
 
     /**
-     * Whether the engine has a check of its own over what the kernel stamps outside of a batch's
-     * CRC: the leader epoch.
+     * Returns true if the engine detects corruption of the leader epoch, which the kernel writes
+     * into a part of the batch that the batch's CRC does not cover.
      */
     protected boolean checksLeaderEpochs() {
         return true;

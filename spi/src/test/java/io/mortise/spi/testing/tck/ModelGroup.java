@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 
-/** Random work, failures and losses beside a list; a failure names its seed. */
+/**
+ * Compares the engine with a model under random operations, disk faults and crashes. A failure
+ * reports its seed.
+ */
 abstract class ModelGroup extends Group {
     private static final int STEPS = 400;
 

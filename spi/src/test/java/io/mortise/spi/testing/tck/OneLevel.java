@@ -9,7 +9,7 @@ import io.mortise.spi.storage.StorageEngine;
 
 import java.io.IOException;
 
-/** An engine under a suite that knows one level. */
+/** The engine fixture for a suite that runs at a single durability level. */
 final class OneLevel {
     final Durability level;
     private final World world;
@@ -21,12 +21,14 @@ final class OneLevel {
         this.ownFiles = kit.keepsOwnFiles();
     }
 
-    /** Skips the test unless the engine declares the level. */
+    /**
+     * Opens an empty engine, and skips the test unless the engine declares the durability level.
+     */
     StorageEngine openEmpty() throws IOException {
         StorageEngine opened = world.open().engine();
         assumeTrue(
                 opened.durabilities().contains(level),
-                () -> "the engine does not declare " + level);
+                () -> "the engine does not declare durability " + level);
         return opened;
     }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 
 import java.io.IOException;
 
-/** What needs no failure, at one level. */
+/** Runs the basic contract tests at one durability level, without injecting failures. */
 abstract class PlainGroup extends LogStorageSuite {
     private final OneLevel under;
 

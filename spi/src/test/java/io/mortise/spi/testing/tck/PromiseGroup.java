@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.util.ArrayList;
 
-/** What each level promises is kept; a level that is not declared is refused. */
+/**
+ * Tests that each declared durability level provides its guarantee, and that the engine rejects
+ * levels that it does not declare.
+ */
 abstract class PromiseGroup extends Group {
     PromiseGroup(LogStorageTck kit) {
         super(kit);
@@ -121,7 +124,10 @@ abstract class PromiseGroup extends Group {
         assertThat(world.log(1, Durability.DISK).endOffset()).isZero();
     }
 
-    /** A topic that left the engine and came back has both. */
+    /**
+     * Two generations of a partition must be separate logs. Both exist if a topic moved to another
+     * engine and back.
+     */
     @Test
     void generationsOfAPartitionAreLogsOfTheirOwn() throws IOException {
         World world = world(1).open();
@@ -182,7 +188,12 @@ abstract class PromiseGroup extends Group {
             world.round();
             world.crash();
             log = world.log(number, Durability.DISK);
-            assertThat(log.endOffset()).as("raised from %s", first).isEqualTo(2);
+            assertThat(log.endOffset())
+                    .as(
+                            "end offset after raising the durability from %s to DISK and a power"
+                                    + " loss",
+                            first)
+                    .isEqualTo(2);
             log.configure(new LogConfig(first, World.EXTENT_BYTES, 0));
             TestBatches.append(log, EPOCH, 1, 500, 3);
             world.round();
@@ -199,7 +210,9 @@ abstract class PromiseGroup extends Group {
         int small = log.extents().size();
         log.configure(new LogConfig(strongest(), 2_000, 0));
         fill(world, log, 30, 900, 5);
-        assertThat(log.extents().size() - small).as("extents of 2000 bytes").isGreaterThan(5);
+        assertThat(log.extents().size() - small)
+                .as("number of new extents after reducing the extent size to 2000 bytes")
+                .isGreaterThan(5);
         assertThat(all(log)).hasSize(60 * 961);
     }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 
 import java.io.IOException;
 
-/** Compaction and logs with gaps, at one level. */
+/** Runs the contract tests for compaction and offset gaps at one durability level. */
 abstract class ReplaceGroup extends ReplaceSuite {
     private final OneLevel under;
 

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What is taken is given back, and there is a bound to it. */
+/** Tests that an engine releases the resources that it acquires, and that their use is bounded. */
 abstract class ResourceGroup extends Group {
     ResourceGroup(LogStorageTck kit) {
         super(kit);
@@ -76,8 +76,10 @@ abstract class ResourceGroup extends Group {
             slices.addAll(lend(log));
         }
         slices.forEach(LogSlice::close);
-        assertThat(world.files.openFiles()).as("open files").isLessThanOrEqualTo(files);
-        // A library that writes files by itself does so when it likes, and its gauges follow.
+        assertThat(world.files.openFiles())
+                .as("open files after closing all slices")
+                .isLessThanOrEqualTo(files);
+        // A library that writes files directly may do so at any time, which changes its gauges.
         gauges.keySet().removeIf(name -> name.endsWith("_total") || kit.keepsOwnFiles());
         assertThat(world.harness.metrics().values()).containsAllEntriesOf(gauges);
     }
@@ -96,7 +98,9 @@ abstract class ResourceGroup extends Group {
             assertThat(giveBack(slices)).isEqualTo(all);
             world.harness.scheduler().advanceNanos(60_000_000_000L);
         }
-        assertThat(world.files.usedBytes()).as("bytes on the disk").isLessThan(10_000_000);
+        assertThat(world.files.usedBytes())
+                .as("bytes on the disk after deleting all logs")
+                .isLessThan(10_000_000);
         assertThat(world.files.openFiles()).isLessThanOrEqualTo(kit.greatestOpenFiles(0, 0));
     }
 
@@ -109,9 +113,11 @@ abstract class ResourceGroup extends Group {
         List<LogSlice> slices = lend(world.log(9, strongest()));
         assertThat(slices).isEmpty();
         world.engine().close();
-        assertThat(world.files.openFiles()).as("open files").isZero();
-        assertThat(world.harness.scheduler().waiting()).as("tasks that wait").isZero();
-        world.open(); // its lock is free
+        assertThat(world.files.openFiles()).as("open files after closing the engine").isZero();
+        assertThat(world.harness.scheduler().waiting())
+                .as("scheduled tasks after closing the engine")
+                .isZero();
+        world.open(); // Succeeds only if the closed engine released its lock.
     }
 
     @Test

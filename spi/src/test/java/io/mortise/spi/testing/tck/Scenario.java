@@ -17,11 +17,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Steps on an engine, each noted beside it before it is taken: so that it is known, wherever the
- * power fails, what a log may hold when it comes back.
+ * Runs a sequence of operations on an engine and records each one before it starts. Wherever a
+ * crash interrupts the sequence, the recorded state determines what each log may contain after
+ * recovery.
  */
 final class Scenario {
-    /** A step that the disk may end. */
+    /** An operation that a disk failure may interrupt. */
     @FunctionalInterface
     interface Step {
         void run() throws IOException;
@@ -30,9 +31,9 @@ final class Scenario {
     private record Batch(long base, long end, byte[] bytes) {}
 
     /**
-     * What a log holds.
+     * The expected contents of a log.
      *
-     * @param promised the end that must be there
+     * @param promised the end offset up to which data is acknowledged and must survive
      */
     private record State(boolean exists, long start, List<Batch> batches, long end, long promised) {
         static final State ABSENT = new State(false, 0, List.of(), 0, 0);
@@ -64,7 +65,10 @@ final class Scenario {
         this.level = level;
     }
 
-    /** A little of everything that an engine does, ended by whatever the disk throws. */
+    /**
+     * Runs a sequence that includes every kind of engine operation. An exception from the disk ends
+     * the sequence.
+     */
     void everything() throws IOException {
         world.open();
         create(1);
@@ -102,7 +106,10 @@ final class Scenario {
         closeEngine();
     }
 
-    /** Something on every path, with a tail that was not forced. */
+    /**
+     * Runs appends, a truncation and background work on several logs, and leaves a tail that is
+     * flushed but not forced.
+     */
     void unfinished() throws IOException {
         world.open();
         create(1);
@@ -136,7 +143,10 @@ final class Scenario {
         return storage;
     }
 
-    /** Until the step is done, the log may be as before or as after. */
+    /**
+     * Runs a step that changes a log. If the step is interrupted, both the state before it and the
+     * state after it are valid.
+     */
     private void change(int log, State after, Step step) throws IOException {
         instead.put(log, after);
         step.run();
@@ -156,7 +166,7 @@ final class Scenario {
         State before = state(log);
         long end = before.end + records;
         byte[] bytes = bytes(before.end, records, size);
-        doing = "append at " + before.end + " of log " + log;
+        doing = "append at offset " + before.end + " of log " + log;
         var batches = new ArrayList<>(before.batches);
         batches.add(new Batch(before.end, end, bytes));
         states.put(log, new State(true, before.start, batches, end, before.promised));
@@ -196,7 +206,7 @@ final class Scenario {
     }
 
     void advance(int log, long start) throws IOException {
-        doing = "advance of the start of log " + log;
+        doing = "advance of the start offset of log " + log;
         State before = state(log);
         List<Batch> kept = before.batches.stream().filter(batch -> batch.end > start).toList();
         change(
@@ -213,11 +223,11 @@ final class Scenario {
     }
 
     /**
-     * As compaction does: of the batches in the range every second is left, its bytes others than
-     * before and its last record gone.
+     * Simulates compaction: keeps every second batch of the range, and rewrites it with different
+     * bytes and, if it has several records, without the last one.
      */
     void replace(int log, long from, long to) throws IOException {
-        doing = "replacement of " + from + " to " + to + " of log " + log;
+        doing = "replacement of offsets " + from + " to " + to + " of log " + log;
         State before = state(log);
         var batches = new ArrayList<Batch>();
         var fresh = new ArrayList<ByteBuffer>();
@@ -249,16 +259,18 @@ final class Scenario {
     }
 
     void closeEngine() throws IOException {
-        doing = "close of the engine";
+        doing = "shutdown of the engine";
         world.engine().close();
     }
 
-    /** What the last step was. */
+    /** Returns a description of the last step. */
     String doing() {
         return doing;
     }
 
-    /** After the engine came back: opens every log and finds that it holds what it may hold. */
+    /**
+     * Opens every log after an engine restart, and checks that its contents are a valid outcome.
+     */
     void verify(String when) throws IOException {
         open.clear();
         for (int log = 1; log <= 3; log++) {
@@ -272,14 +284,23 @@ final class Scenario {
                 found = match(log, instead.getOrDefault(log, State.ABSENT), wrong);
             }
             if (found == null) {
-                throw new AssertionError(when + ", during " + doing + ": log " + log + " " + wrong);
+                throw new AssertionError(
+                        when
+                                + ", during "
+                                + doing
+                                + ": log "
+                                + log
+                                + " has an invalid state: "
+                                + wrong);
             }
             states.put(log, found);
             instead.remove(log);
         }
     }
 
-    /** Each log takes one more batch, which stays. */
+    /**
+     * Appends one more batch to each open log and ends the round, so that the batch must survive.
+     */
     void goOn() throws IOException {
         for (int log : List.copyOf(open.keySet())) {
             append(log, 1, 600);
@@ -293,11 +314,13 @@ final class Scenario {
             if (storage == null && !wanted.exists) {
                 return State.ABSENT;
             }
-            wrong.add(storage == null ? "is gone" : "is there again");
+            wrong.add(
+                    storage == null ? "the log is missing" : "the log exists but should be absent");
             return null;
         }
         if (storage.startOffset() != wanted.start) {
-            wrong.add("starts at " + storage.startOffset() + ", not " + wanted.start);
+            wrong.add(
+                    "the start offset is " + storage.startOffset() + ", expected " + wanted.start);
             return null;
         }
         byte[] bytes = TestBatches.readAll(storage, wanted.start, 2_000);
@@ -307,7 +330,9 @@ final class Scenario {
             byte[] next = wanted.batches.get(matched).bytes;
             if (!Arrays.equals(
                     next, 0, next.length, bytes, at, Math.min(bytes.length, at + next.length))) {
-                wrong.add("differs at offset " + wanted.batches.get(matched).base);
+                wrong.add(
+                        "the batch differs from the expected bytes at offset "
+                                + wanted.batches.get(matched).base);
                 return null;
             }
             at += next.length;
@@ -323,11 +348,19 @@ final class Scenario {
         long most = all ? wanted.end : wanted.batches.get(matched).base;
         long end = storage.endOffset();
         if (!whole || end < least || end > most) {
-            wrong.add("ends at " + end + " after batches up to " + least);
+            wrong.add(
+                    "the end offset "
+                            + end
+                            + " does not match the data read, whose expected batches end at "
+                            + least);
             return null;
         }
         if (end < wanted.promised) {
-            wrong.add("ends at " + end + ", promised was " + wanted.promised);
+            wrong.add(
+                    "the end offset is "
+                            + end
+                            + ", but data was acknowledged up to "
+                            + wanted.promised);
             return null;
         }
         return new State(true, wanted.start, wanted.batches.subList(0, matched), end, end);

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.util.function.IntPredicate;
 
-/** The last write came to the disk in part, or not, or what was there before shines through. */
+/**
+ * Tests recovery from torn writes: after a power loss, the last write may be incomplete or missing,
+ * or older data may be visible in its place.
+ */
 abstract class TornTailGroup extends Group {
     TornTailGroup(LogStorageTck kit) {
         super(kit);
@@ -22,13 +25,16 @@ abstract class TornTailGroup extends Group {
         requireSimulatedFiles();
     }
 
-    /** What comes before the loss of power. */
+    /** The operations to run before the power loss. */
     @FunctionalInterface
     private interface Before {
         void run(Scenario scenario) throws IOException;
     }
 
-    /** Keeps the sectors that {@code kept} says, counted from the first unforced one of a file. */
+    /**
+     * Keeps the unforced sectors that {@code kept} selects, numbered from the first unforced sector
+     * of each file.
+     */
     private record Sectors(String name, IntPredicate kept, boolean grown, int[] next)
             implements Survival {
         Sectors(String name, IntPredicate kept, boolean grown) {
@@ -62,8 +68,8 @@ abstract class TornTailGroup extends Group {
             check(before, new Sectors("sector " + i, n -> n == at, true));
         }
         check(before, new Sectors("odd sectors", n -> n % 2 == 1, true));
-        check(before, new Sectors("zeros", n -> false, true));
-        check(before, new Sectors("all sectors, but no growth", n -> true, false));
+        check(before, new Sectors("no sectors, only the new file size", n -> false, true));
+        check(before, new Sectors("all sectors, but the old file size", n -> true, false));
     }
 
     private void check(Before before, Sectors kept) throws IOException {
@@ -71,10 +77,10 @@ abstract class TornTailGroup extends Group {
         var scenario = new Scenario(world, Durability.DISK);
         before.run(scenario);
         world.crash(kept);
-        scenario.verify("kept: " + kept.name);
+        scenario.verify("unforced data kept: " + kept.name);
         scenario.goOn();
         world.crash();
-        scenario.verify("kept: " + kept.name + ", then again");
+        scenario.verify("unforced data kept: " + kept.name + ", after a second power loss");
         done(world);
     }
 

@@ -25,7 +25,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
-/** A closed engine leaves no trace: its class loader can go. */
+/** Tests that the class loader of a closed engine can be garbage collected. */
 abstract class UnloadGroup extends Group {
     private static final int LOOKS = 20;
 
@@ -38,7 +38,9 @@ abstract class UnloadGroup extends Group {
         requireSimulatedFiles();
     }
 
-    /** Loads the engine's own packages once more, everything else comes from around it. */
+    /**
+     * Loads a separate copy of the engine's packages, and delegates other classes to its parent.
+     */
     private static final class Loader extends URLClassLoader {
         private final String own;
 
@@ -70,10 +72,16 @@ abstract class UnloadGroup extends Group {
     @Test
     void itsClassLoaderCanGo() throws Exception {
         onThreadOfItsOwn(this::useOnce);
-        assertThat(whatKeepsIt()).as("what keeps the class loader of a closed engine").isNull();
+        assertThat(whatKeepsIt())
+                .as("reference path that keeps the class loader of the closed engine alive")
+                .isNull();
     }
 
-    /** The JIT compiler holds the classes whose methods it compiles, by JNI, until it is done. */
+    /**
+     * Returns the reference path that keeps the class loader alive, or null if there is none.
+     * Retries while the root is a JNI global, because the JIT compiler holds such references to the
+     * classes that it is compiling.
+     */
     private static @Nullable String whatKeepsIt() throws Exception {
         String path = HeapDump.pathToObjectOf(Loader.class.getName());
         for (int i = 0; i < LOOKS && path != null && path.startsWith("JNI global"); i++) {
@@ -83,7 +91,9 @@ abstract class UnloadGroup extends Group {
         return path;
     }
 
-    /** What a library leaves in thread locals goes with the thread. */
+    /**
+     * Runs the work on a new thread, so that thread locals left by libraries end with the thread.
+     */
     private static void onThreadOfItsOwn(Callable<Boolean> work) throws Exception {
         var task = new FutureTask<>(work);
         var thread = new Thread(task);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.UUID;
 
-/** An engine on a disk of its own, which the test can spoil. */
+/** A test environment: an engine on its own simulated disk, into which a test can inject faults. */
 final class World implements AutoCloseable {
     static final int EPOCH = 3;
     static final int EXTENT_BYTES = 10_000;
@@ -39,7 +39,7 @@ final class World implements AutoCloseable {
         }
     }
 
-    /** An engine's log number so and so. */
+    /** Returns the log ID for a number. */
     static LogId id(int number) {
         return new LogId(TenantId.DEFAULT, new TopicId(new UUID(9, number)), number, number % 16);
     }
@@ -62,42 +62,47 @@ final class World implements AutoCloseable {
         return engine != null;
     }
 
-    /** Opens a log with extents so small that tests cross them. */
+    /** Opens a log with small extents, so that tests cross extent boundaries. */
     LogStorage log(int number, Durability level) throws IOException {
         return engine().openLog(id(number), EPOCH, new LogConfig(level, EXTENT_BYTES, 0));
     }
 
-    /** Ends a round, then does what the engine left for later. */
+    /** Ends a round: flushes and forces the engine, then runs its background tasks that are due. */
     void round() throws IOException {
         engine().flush();
         engine().force();
         harness.scheduler().runReady();
     }
 
-    /** The power fails; nothing that was not forced is left. */
+    /** Simulates a power loss that discards all unforced data, then reopens the engine. */
     void crash() throws IOException {
         crash(Survival.NOTHING);
     }
 
     void crash(Survival survival) throws IOException {
-        assumeFalse(ownFiles, "the engine keeps files of its own, which survive a loss of power");
+        assumeFalse(
+                ownFiles,
+                "a power loss cannot be simulated for an engine that bypasses the simulated disk");
         harness.crash(survival);
         open();
     }
 
-    /** The process dies; what was handed to the operating system is left. */
+    /**
+     * Simulates a process kill, then reopens the engine. Data that was passed to the operating
+     * system survives.
+     */
     void kill() throws IOException {
         harness.kill();
         open();
     }
 
-    /** Closes and opens, as an upgrade does. */
+    /** Closes the engine cleanly and reopens it, as an upgrade does. */
     void restart() throws IOException {
         engine().close();
         kill();
     }
 
-    /** Whatever the engine is like now, it is not needed any more. */
+    /** Discards the engine, regardless of its state. */
     @Override
     public void close() {
         harness.dispose();

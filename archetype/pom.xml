@@ -16,10 +16,10 @@
     <artifactId>mortise-plugin-archetype</artifactId>
     <packaging>maven-archetype</packaging>
     <name>Mortise plugin archetype</name>
-    <description>Makes the project of a new plugin: storage, protocol, connector or auth.</description>
+    <description>Generates a plugin project: storage, protocol, connector or auth.</description>
 
     <properties>
-        <!-- For what a new project's own names replace, not this build's. -->
+        <!-- Escapes placeholders that the archetype must resolve, not this build. -->
         <dollar>$</dollar>
     </properties>
 
@@ -32,7 +32,7 @@
                 </excludes>
             </resource>
             <resource>
-                <!-- A new plugin is built against the version that its archetype came with. -->
+                <!-- A generated plugin is built against the archetype's Mortise version. -->
                 <directory>src/main/resources</directory>
                 <filtering>true</filtering>
                 <includes>
@@ -49,7 +49,7 @@
         </extensions>
         <plugins>
             <plugin>
-                <!-- The storage engine of a new plugin is the one that the kit's own tests stand on. -->
+                <!-- Copies the test kit's reference engine as the storage template. -->
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-antrun-plugin</artifactId>
                 <executions>

@@ -1,7 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 //
-// The archetype lays out one folder per kind below kinds/: the chosen one becomes the project.
+// The archetype generates one folder per plugin kind under kinds/. This script moves the files of
+// the selected kind to the project root and deletes the others.
 import java.nio.file.Files
 import java.nio.file.Path
 import java.nio.file.Paths

@@ -17,7 +17,7 @@
     <name>${artifactId}</name>
 
     <properties>
-        <!-- As SPDX spells it; shown by the command plugin list. -->
+        <!-- An SPDX licence identifier. The "mortise plugin list" command shows it. -->
         <mortise.plugin.license>Apache-2.0</mortise.plugin.license>
     </properties>
 #if( $kind == "protocol" )
@@ -27,7 +27,7 @@
             <groupId>io.mortise</groupId>
             <artifactId>mortise-connections</artifactId>
         </dependency>
-        <!-- The broker has Netty; a plugin uses that one and never brings its own. -->
+        <!-- The broker provides Netty. A plugin must not embed its own copy. -->
         <dependency>
             <groupId>io.netty</groupId>
             <artifactId>netty-common</artifactId>
@@ -48,7 +48,7 @@
             <artifactId>netty-codec-base</artifactId>
             <scope>provided</scope>
         </dependency>
-        <!-- A whole broker inside the test. -->
+        <!-- The tests run an embedded broker. -->
         <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-kernel</artifactId>

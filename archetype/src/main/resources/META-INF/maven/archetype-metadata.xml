@@ -18,7 +18,7 @@
         </requiredProperty>
     </requiredProperties>
     <fileSets>
-        <!-- archetype-post-generate.groovy keeps the chosen kind and drops the others. -->
+        <!-- archetype-post-generate.groovy keeps the selected kind and deletes the others. -->
         <fileSet filtered="true" packaged="true">
             <directory>kinds/storage/src/main/java</directory>
         </fileSet>

@@ -12,8 +12,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Map;
 
 /**
- * The user name is the key's name, the password the key. A key is random and long, so that one
- * quick hash of it is enough; passwords that people choose want a slow one.
+ * Authenticates clients by API key: the user name is the name of the key, and the password is the
+ * key itself. API keys are long and random, so a single fast hash is sufficient. Passwords chosen
+ * by people would need a slow hash.
  */
 final class ApiKeyAuthenticator implements Authenticator {
     private final Map<String, byte[]> hashes;
@@ -22,13 +23,13 @@ final class ApiKeyAuthenticator implements Authenticator {
         this.hashes = Map.copyOf(hashes);
     }
 
-    /** One quick hash: nobody has to wait for it. */
+    /** Returns false, because one SHA-256 hash is too fast to need a dedicated thread. */
     @Override
     public boolean isExpensive(Credentials credentials) {
         return false;
     }
 
-    /** Names that are not ours are left to the next authenticator of the chain. */
+    /** Checks the key. For an unknown name it abstains, so that the next authenticator decides. */
     @Override
     public Verdict authenticate(Credentials credentials) {
         String name = credentials.username();

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 
-/** Entry of the plugin: reads the keys from its section of mortise.yaml. */
+/** The entry point of the plugin. Reads the keys from the plugin's section of mortise.yaml. */
 public final class ApiKeys implements AuthenticatorProvider {
     private static final int SHA_256_BYTES = 32;
 
@@ -30,9 +30,9 @@ public final class ApiKeys implements AuthenticatorProvider {
                         Reason.INVALID_CONFIG,
                         "plugins."
                                 + pluginId
-                                + ".keys has an entry that is not name:hash with "
+                                + ".keys must list name:hash entries with "
                                 + 2 * SHA_256_BYTES
-                                + " hexadecimal digits: number "
+                                + " hexadecimal digits per hash; the invalid entry is number "
                                 + (hashes.size() + 1));
             }
             hashes.put(name, hash);

@@ -1,4 +1,4 @@
-/** An authenticator: API keys instead of passwords. */
+/** An example authenticator that accepts API keys instead of passwords. */
 @NullMarked
 package ${package};
 

@@ -5,7 +5,7 @@ import io.mortise.spi.connector.ConnectorProvider;
 
 import java.util.List;
 
-/** Entry of the plugin. */
+/** The entry point of the plugin. Lists the connectors that the plugin provides. */
 public final class FileConnectors implements ConnectorProvider {
     @Override
     public List<Connector> connectors() {

@@ -10,7 +10,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The setting that sink and source share. */
+/** The {@code file} setting, which the sink and the source share. */
 final class FileSettings {
     static final Setting FILE = Setting.text("file", "absolute path of the file").need();
 
@@ -26,16 +26,19 @@ final class FileSettings {
                 return List.of();
             }
         } catch (InvalidPathException e) {
-            // told below
+            // The invalid path is reported as a fault below.
         }
         return List.of(new SettingFault(FILE.name(), "must be an absolute path"));
     }
 
-    /** Looks whether there is a folder for the file, and changes nothing. */
+    /**
+     * Checks that the file's directory exists and that the file is not itself a directory. Does not
+     * modify anything.
+     */
     static void test(Path file) throws IOException {
         Path folder = file.getParent();
         if (folder == null || !Files.isDirectory(folder) || Files.isDirectory(file)) {
-            throw new IOException(file + " is no file in a folder that is there");
+            throw new IOException(file + " is a directory, or its parent directory is missing");
         }
     }
 }

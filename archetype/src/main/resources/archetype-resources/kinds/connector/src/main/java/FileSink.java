@@ -11,7 +11,7 @@ import io.mortise.spi.connector.TaskContext;
 import java.io.IOException;
 import java.util.List;
 
-/** Appends the value of each record to a file, as a line. */
+/** A sink that appends the value of each record to a file as one line. */
 final class FileSink implements SinkConnector {
     @Override
     public String name() {
@@ -38,7 +38,10 @@ final class FileSink implements SinkConnector {
         FileSettings.test(FileSettings.file(context.settings()));
     }
 
-    /** The broker keeps the positions: what was written just before a crash is written again. */
+    /**
+     * Returns at-least-once. The broker stores the positions, so records that were written just
+     * before a crash are written again.
+     */
     @Override
     public Guarantee guarantee(Settings settings) {
         return Guarantee.AT_LEAST_ONCE;

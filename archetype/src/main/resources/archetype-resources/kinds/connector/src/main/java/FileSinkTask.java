@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Writes batches of lines; all that {@link FileSinkTask#put} was given is safe when it returns. */
+/**
+ * Writes records to the file in batches of lines. The lines are durable when {@link
+ * FileSinkTask#put} returns.
+ */
 final class FileSinkTask implements SinkTask {
     private final Path file;
     private final boolean tolerant;
@@ -29,7 +32,7 @@ final class FileSinkTask implements SinkTask {
         tolerant = settings.text("errors.tolerance").equals("all");
     }
 
-    /** The broker keeps the positions, so there are none to answer. */
+    /** Opens the file. Returns no positions, because the broker stores them for this sink. */
     @Override
     public Map<SinkPartition, Long> start(List<SinkPartition> partitions)
             throws RetriableException {
@@ -54,13 +57,13 @@ final class FileSinkTask implements SinkTask {
                 lines.write('\n');
                 continue;
             }
-            rejected.add(new RejectedRecord(record, "it has a line break, and a line has none"));
+            rejected.add(new RejectedRecord(record, "the value contains a line break"));
             if (!tolerant) {
                 break;
             }
         }
         if (tolerant && !rejected.isEmpty()) {
-            rejections.add(rejected); // before anything says that they are done with
+            rejections.add(rejected); // Report them before their offsets are committed.
         }
         write(lines.toByteArray());
         if (!tolerant && !rejected.isEmpty()) {
@@ -80,7 +83,7 @@ final class FileSinkTask implements SinkTask {
     private void write(byte[] lines) throws RetriableException {
         FileChannel open = channel;
         if (open == null) {
-            throw new IllegalStateException("put before start");
+            throw new IllegalStateException("put was called before start");
         }
         try {
             ByteBuffer bytes = ByteBuffer.wrap(lines);
@@ -100,7 +103,7 @@ final class FileSinkTask implements SinkTask {
                 channel.close();
             }
         } catch (IOException nothingUnwritten) {
-            // put has forced all that it was given
+            // No data is lost: put has already forced every record to disk.
         } finally {
             channel = null;
         }

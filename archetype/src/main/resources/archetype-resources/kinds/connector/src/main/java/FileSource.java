@@ -11,7 +11,7 @@ import io.mortise.spi.connector.TaskContext;
 import java.io.IOException;
 import java.util.List;
 
-/** Makes a record of each line that is added to a file; lines are JSON. */
+/** A source that creates a record for each line appended to a file. Each line is JSON. */
 final class FileSource implements SourceConnector {
     @Override
     public String name() {
@@ -38,7 +38,10 @@ final class FileSource implements SourceConnector {
         FileSettings.test(FileSettings.file(context.settings()));
     }
 
-    /** The broker commits the place in the file together with the records before it. */
+    /**
+     * Returns exactly-once. The broker commits the file position in the same transaction as the
+     * records before that position.
+     */
     @Override
     public Guarantee guarantee(Settings settings) {
         return Guarantee.EXACTLY_ONCE;

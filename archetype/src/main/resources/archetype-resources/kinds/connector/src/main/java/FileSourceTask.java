@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Brings whole lines, each with the number of bytes up to its end as position. */
+/**
+ * Reads complete lines from the file. The position of each record is the byte offset after the end
+ * of its line.
+ */
 final class FileSourceTask implements SourceTask {
     private static final int BLOCK_BYTES = 1 << 16;
     private static final long LOOK_AGAIN_MILLIS = 100;
@@ -62,7 +65,7 @@ final class FileSourceTask implements SourceTask {
             }
         }
         if (records.isEmpty() && !block.hasRemaining()) {
-            throw new IllegalStateException("a line of " + file + " is too long");
+            throw new IllegalStateException("a line of " + file + " exceeds the read buffer");
         }
         return records;
     }
@@ -72,7 +75,7 @@ final class FileSourceTask implements SourceTask {
         return new SourceRecord(topic, -1, -1, null, line, List.of(), position);
     }
 
-    /** Nothing is open between two calls. */
+    /** Does nothing, because the task keeps no file open between calls. */
     @Override
     public void stop() {}
 

@@ -1,4 +1,7 @@
-/** Connectors: records of topics into a file, and lines of a file into a topic. */
+/**
+ * Example connectors: a sink that writes records to a file, and a source that reads the lines of a
+ * file into a topic.
+ */
 @NullMarked
 package ${package};
 

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** What the kit asks of every sink. */
+/** Runs the compatibility tests for sinks against {@link FileSink}. */
 class FileSinkTest extends SinkConnectorTck {
     private static final Pattern ID = Pattern.compile("\"id\":(\\d+)");
 
@@ -47,7 +47,7 @@ class FileSinkTest extends SinkConnectorTck {
         return "two\nlines".getBytes(UTF_8);
     }
 
-    /** A folder in the place of the file. */
+    /** Simulates an outage by replacing the file with a directory. */
     @Override
     protected void away() throws IOException {
         if (Files.exists(file())) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What the kit asks of every source. */
+/** Runs the compatibility tests for sources against {@link FileSource}. */
 class FileSourceTest extends SourceConnectorTck {
     @TempDir Path folder;
 
@@ -46,7 +46,7 @@ class FileSourceTest extends SourceConnectorTck {
         Files.writeString(file(), lines, StandardOpenOption.APPEND);
     }
 
-    /** A folder in the place of the file. */
+    /** Simulates an outage by replacing the file with a directory. */
     @Override
     protected void away() throws IOException {
         Files.move(file(), folder.resolve("elsewhere"));

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Set;
 
-/** One client, on its event loop from the first line to the last. */
+/** The connection of one client. All of its methods run on the connection's event loop. */
 final class LineConnection extends OpenConnection {
-    /** Nothing is read before the broker knows who it is. */
+    /** The reason for which reading is paused until the broker has authenticated the client. */
     private static final int LOGIN = 1;
 
     private final LineLoop loop;
@@ -40,7 +40,10 @@ final class LineConnection extends OpenConnection {
         loop.add(this);
     }
 
-    /** Who shows nothing is let in for as long as it stays, if mortise.yaml lets anybody in. */
+    /**
+     * Authenticates the client without credentials. This succeeds only if mortise.yaml allows
+     * anonymous clients, and the login then lasts as long as the connection.
+     */
     void login() {
         pause(LOGIN);
         String client = connection().channel().id().asShortText();
@@ -64,7 +67,7 @@ final class LineConnection extends OpenConnection {
                                     host,
                                     loop.executor(),
                                     () -> unpause(PUBLISHING));
-        } catch (RefusedException e) { // the broker stops
+        } catch (RefusedException e) { // The broker is shutting down.
             end(e.getMessage());
             return;
         }
@@ -73,26 +76,31 @@ final class LineConnection extends OpenConnection {
     }
 
     /**
-     * A line came.
+     * Parses a received line and publishes it as a message.
      *
-     * @param line borrowed, without its end
+     * @param line the line without its terminator; borrowed, so it is valid only during the call
      */
     void publish(ByteBuf line) {
         if (publisher == null) {
-            return; // it has ended
+            return; // The connection has ended.
         }
         int blank = line.indexOf(line.readerIndex(), line.writerIndex(), (byte) ' ');
-        byte[] address = ByteBufUtil.getBytes(line, line.readerIndex(), Math.max(0, blank - line.readerIndex()));
-        String fault = blank < 0 ? "a line is an address, a blank and a text" : Address.fault(address);
+        byte[] address =
+                ByteBufUtil.getBytes(
+                        line, line.readerIndex(), Math.max(0, blank - line.readerIndex()));
+        String fault =
+                blank < 0 ? "expected an address, a space and a text" : Address.fault(address);
         if (fault == null && !ByteBufUtil.isText(line, CharsetUtil.UTF_8)) {
-            fault = "a line is UTF-8 text";
+            fault = "the line is not valid UTF-8";
         }
         if (fault != null) {
             answer(new Refusal(Reason.INVALID_REQUEST, fault));
             return;
         }
         ByteBuf text = line.retainedSlice(blank + 1, line.writerIndex() - blank - 1);
-        publisher.publish(new Message(Address.of(address), text, List.of(), (byte) 1, false, -1), this::answer);
+        publisher.publish(
+                new Message(Address.of(address), text, List.of(), (byte) 1, false, -1),
+                this::answer);
     }
 
     @Override
@@ -113,7 +121,7 @@ final class LineConnection extends OpenConnection {
         ByteBufUtil.writeUtf8(outbox().reserve(ByteBufUtil.utf8MaxBytes(line) + 1), line + "\n");
     }
 
-    /** Tells the client why, and closes the socket behind that. */
+    /** Sends the reason to the client as an error, and closes the socket after it is written. */
     void end(String why) {
         if (!ended) {
             closing(why);
@@ -123,9 +131,9 @@ final class LineConnection extends OpenConnection {
         }
     }
 
-    /** The socket is closed. */
+    /** Releases the resources of the connection. Called after the socket has closed. */
     void closed() {
-        closing("the client left");
+        closing("the client disconnected");
         ended = true;
         if (publisher != null) {
             publisher.close();
@@ -139,11 +147,11 @@ final class LineConnection extends OpenConnection {
     @Override
     protected void revoke(Set<Principal> principals) {
         if (principal != null && principals.contains(principal)) {
-            end("user '" + principal.name() + "' was removed or has another password");
+            end("user '" + principal.name() + "' was removed or its password was changed");
         }
     }
 
-    /** It has no deadlines: a line may come at any time. */
+    /** Returns no deadline, because this protocol has no idle timeout. */
     @Override
     protected int due(int now) {
         return TimeoutWheel.NEVER;

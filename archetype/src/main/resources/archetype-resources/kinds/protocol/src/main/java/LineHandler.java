@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 
-/** The channel's end of a connection. */
+/** The Netty handler that forwards the events of a channel to its {@link LineConnection}. */
 final class LineHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private final LineConnection client;
 
@@ -17,7 +17,10 @@ final class LineHandler extends SimpleChannelInboundHandler<ByteBuf> {
         client.publish(line);
     }
 
-    /** A run of reads ended: reading stops while the broker or the client is behind. */
+    /**
+     * Applies backpressure after each batch of reads: reading pauses if the broker cannot accept
+     * more messages or the client is slow to read the responses.
+     */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         client.checkPressure();
@@ -35,7 +38,10 @@ final class LineHandler extends SimpleChannelInboundHandler<ByteBuf> {
         client.closed();
     }
 
-    /** An overlong line, for one; the connection ends, others do not notice. */
+    /**
+     * Closes this connection after an error, such as a line that is too long. Other connections are
+     * not affected.
+     */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         client.end(String.valueOf(cause.getMessage()));

@@ -7,8 +7,9 @@ import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
 
 /**
- * Entry of the plugin. A line is an address, a blank and a text, which is published; the answer is
- * {@code OK}, once the message is as durable as its topic asks, or {@code ERROR} with the reason.
+ * The entry point of the plugin. A client sends lines that consist of an address, a space and a
+ * text, and the text is published to the address. The response is {@code OK} once the message is as
+ * durable as its topic requires, or {@code ERROR} followed by the reason.
  */
 public final class LineProtocol implements ProtocolProvider {
     private static final int DEFAULT_PORT = 7000;
@@ -17,7 +18,8 @@ public final class LineProtocol implements ProtocolProvider {
     @Override
     public Protocol start(ProtocolContext context) {
         var server = new LineServer(context);
-        // The name is the key below listeners: in mortise.yaml. The kernel closes the listener.
+        // The listener's name is its key under "listeners:" in mortise.yaml. The kernel closes the
+        // listener, so the plugin does not have to.
         context.listen(
                 new ListenerSpec(
                         context.pluginId(), DEFAULT_PORT, Detector.ANY, FIRST_LINE_TIMEOUT_SECONDS),

@@ -7,7 +7,7 @@ import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.netty.handler.codec.LineBasedFrameDecoder;
 
-/** The started plugin. */
+/** The running protocol. Sets up accepted connections and closes them when the plugin stops. */
 final class LineServer implements Protocol {
     private final ProtocolContext context;
     private final int maxLineBytes;
@@ -20,7 +20,7 @@ final class LineServer implements Protocol {
         this.revocations = context.broker().security().onRevoked(loops::revoke);
     }
 
-    /** Takes an accepted connection, on its event loop. */
+    /** Sets up an accepted connection. Called on the connection's event loop. */
     void accept(Connection accepted) {
         var client = new LineConnection(accepted, loops.accept(accepted), context.broker());
         accepted.channel()
@@ -35,11 +35,11 @@ final class LineServer implements Protocol {
         return true;
     }
 
-    /** Every client hears why, and what it was told before is still written. */
+    /** Writes the pending responses and the reason for the shutdown, and closes all connections. */
     @Override
     public void drain(long timeoutNanos) {
         loops.drain(
-                loop -> loop.forEach(client -> client.end("the broker's line plugin stops")),
+                loop -> loop.forEach(client -> client.end("the line protocol plugin is stopping")),
                 context.clock(),
                 timeoutNanos);
     }

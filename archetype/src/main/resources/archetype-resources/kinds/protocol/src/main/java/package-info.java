@@ -1,4 +1,4 @@
-/** A protocol: lines of text into the log. */
+/** An example protocol that publishes lines of text to topics. */
 @NullMarked
 package ${package};
 

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Against a whole broker. */
+/** Tests the protocol against an embedded broker. */
 class LineProtocolTest {
     @TempDir Path data;
 
@@ -41,7 +41,7 @@ class LineProtocolTest {
     void saysWhatIsWrong() throws Exception {
         try (var broker = EmbeddedBroker.builder(data).start()) {
             List<String> answers = say(broker, "nothing", "a/+ wildcard");
-            assertThat(answers.get(0)).startsWith("ERROR").contains("a blank");
+            assertThat(answers.get(0)).startsWith("ERROR").contains("a space");
             assertThat(answers.get(1)).startsWith("ERROR").contains("wildcard");
         }
     }

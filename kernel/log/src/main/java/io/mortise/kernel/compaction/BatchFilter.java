@@ -13,34 +13,38 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
- * The second walk: what becomes of each batch. The rules are those of Apache Kafka's cleaner. A
- * record stays if it is the last of its key; a tombstone, and the marker of a transaction without
- * batches, stay until a delete horizon that the batch gets when it is first found so. The last
- * batch of a producer and of the walk stay even without records. One rule is added: in batches of
- * the broker's own no key is a key too, for it says that the topic's name is the whole address. Not
- * thread-safe.
+ * The second pass of a compaction, which decides whether each batch is kept, rewritten or removed.
+ *
+ * <p>The rules are those of Apache Kafka's log cleaner. A record is kept if it is the latest for
+ * its key. A tombstone, and the marker of a transaction with no remaining batches, are kept until
+ * the delete horizon that is set on the batch when compaction first finds it in that state. The
+ * last batch of each producer and the last batch of the pass are kept even if they have no records.
+ *
+ * <p>Mortise adds one rule: in batches built by the broker, a null key counts as a key of its own,
+ * because it means that the topic name is the whole address. Not thread-safe.
  */
 public final class BatchFilter {
-    /** Nothing waits. */
+    /** Indicates that no tombstone or marker is waiting for its delete horizon. */
     public static final long NO_HORIZON = -1;
 
-    /** What becomes of a batch. */
+    /** The result of filtering one batch. */
     public enum Outcome {
-        /** It stays as it is. */
+        /** The batch is kept unchanged. */
         SAME,
-        /** {@link #rewritten} takes its place. */
+        /** The batch is replaced by {@link #rewritten}. */
         CHANGED,
-        /** Nothing is left of it. */
+        /** The batch is removed. */
         GONE
     }
 
     /**
-     * What a walk goes by.
+     * The inputs of one filtering pass.
      *
-     * @param end where the walk ends; the batch before it stays
-     * @param markersBelow markers from here on stay: their transaction's records may still be read
-     *     elsewhere
-     * @param deleteRetentionMillis how long a tombstone or marker stays once it is found
+     * @param end the offset at which the pass ends (exclusive); the batch that ends there is kept
+     * @param markersBelow transaction markers at or above this offset are kept, because the records
+     *     of their transactions may still be read from the ring
+     * @param deleteRetentionMillis how long a tombstone or marker is kept after compaction first
+     *     finds it removable
      */
     public record Terms(
             KeyOffsets keys,
@@ -63,7 +67,9 @@ public final class BatchFilter {
     private long lastHorizonMillis = NO_HORIZON;
 
     /**
-     * @param trail that begins where the walk does
+     * Creates a filter for one pass.
+     *
+     * @param trail a transaction tracker that starts at the first offset of the pass
      */
     public BatchFilter(
             Terms terms,
@@ -75,22 +81,25 @@ public final class BatchFilter {
         this.opened = new OpenedBatch(allocator, maxDecompressedBytes);
     }
 
-    /** What takes the place of the last batch that was {@link Outcome#CHANGED}. */
+    /** Returns the replacement for the last batch whose outcome was {@link Outcome#CHANGED}. */
     public ByteBuffer rewritten() {
         return rewritten;
     }
 
-    /** Whether the last batch was a marker whose transaction has no batches any more. */
+    /** Returns true if the last batch was the marker of a transaction with no remaining batches. */
     public boolean emptyTransaction() {
         return emptyTransaction;
     }
 
-    /** When all tombstones and markers that wait may go; {@link #NO_HORIZON} if none waits. */
+    /**
+     * Returns the latest delete horizon of the tombstones and markers kept so far, or {@link
+     * #NO_HORIZON} if there are none.
+     */
     public long lastHorizonMillis() {
         return lastHorizonMillis;
     }
 
-    /** Judges the batch at {@code index}; batches come in the order of the log. */
+    /** Filters the batch at {@code index}. Batches must be passed in log order. */
     public Outcome judge(ByteBuf batch, int index) {
         boolean control = BatchFormat.control(batch, index);
         boolean mayGo = trail.passes(batch, index);
@@ -119,7 +128,8 @@ public final class BatchFilter {
             ByteBuf batch, int index, boolean control, long horizon, boolean stays) {
         RecordCursor cursor = opened.open(batch, index);
         if (cursor == null) {
-            return Outcome.SAME; // what cannot be read is not ours to drop
+            // Never drop a batch that cannot be decoded.
+            return Outcome.SAME;
         }
         try {
             addressed = BatchFormat.brokerBuilt(batch, index);
@@ -167,7 +177,8 @@ public final class BatchFilter {
             return true;
         }
         if (record.keyLength() < 0 && !addressed) {
-            return false; // nothing that a compacted log is to hold
+            // A compacted log does not keep a client's records without a key.
+            return false;
         }
         long last = keys.get(record.buffer(), record.keyIndex(), record.keyLength());
         boolean waits = horizon < 0 || terms.nowMillis() < horizon;

@@ -12,9 +12,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * The last offset of every key, within a bound of memory: keys are held as 128 bits of their
- * SHA-256, so that nobody can make two of them meet, in an open table that grows up to the bound.
- * Not thread-safe.
+ * Maps each record key to its latest offset within a memory limit. Keys are stored as 128 bits of
+ * their SHA-256 hash, so that clients cannot construct collisions. The table uses open addressing
+ * and grows up to the limit. Not thread-safe.
  */
 public final class KeyOffsets {
     private static final int LONGS = 3;
@@ -28,7 +28,9 @@ public final class KeyOffsets {
     private final byte[] hashed = new byte[DIGEST_BYTES];
     private final ByteBuffer hash = ByteBuffer.wrap(hashed);
 
-    /** Two longs of hash, then the offset and one; 0 for a free slot. */
+    /**
+     * Three longs per slot: two for the hash, then the offset plus one, or 0 if the slot is free.
+     */
     private long[] table;
 
     private int slots = FEWEST_SLOTS;
@@ -36,7 +38,10 @@ public final class KeyOffsets {
     private long latestOffset = -1;
 
     /**
-     * @param maxBytes of the table; while it grows its old half lives beside it
+     * Creates an empty map.
+     *
+     * @param maxBytes the memory limit, which includes the old table that coexists with the new one
+     *     during a resize
      */
     public KeyOffsets(long maxBytes) {
         long most = Math.max(FEWEST_SLOTS, Math.min(1 << 26, maxBytes * 2 / 3 / SLOT_BYTES));
@@ -45,11 +50,12 @@ public final class KeyOffsets {
         try {
             digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
+            throw new IllegalStateException(
+                    "SHA-256 is not available, although every Java platform must provide it", e);
         }
     }
 
-    /** Whether another key would go past the bound. */
+    /** Returns true if adding another key would exceed the memory limit. */
     public boolean full() {
         return slots >= mostSlots && size >= threshold(slots);
     }
@@ -58,25 +64,25 @@ public final class KeyOffsets {
         return (int) (slots * (long) LOAD_PERCENT / 100);
     }
 
-    /** How many keys it holds. */
+    /** Returns the number of keys. */
     public int size() {
         return size;
     }
 
-    /** Everything up to here was put in, or needs not to be; -1 at first. */
+    /** Returns the last offset that was added or deliberately skipped, initially -1. */
     public long latestOffset() {
         return latestOffset;
     }
 
-    /** Notes that everything up to {@code offset} is in. */
+    /** Records that all offsets up to and including {@code offset} have been scanned. */
     public void reached(long offset) {
         latestOffset = Math.max(latestOffset, offset);
     }
 
     /**
-     * Remembers a key's offset, which is above those it had.
+     * Sets the latest offset of a key. The offset must be above all earlier offsets of that key.
      *
-     * @param keyLength -1 for no key, which is one of its own
+     * @param keyLength the length of the key, or -1 for the null key, which is a key of its own
      */
     public void put(ByteBuf bytes, int keyIndex, int keyLength, long offset) {
         if (size >= threshold(slots)) {
@@ -92,7 +98,7 @@ public final class KeyOffsets {
         table[at + 2] = offset + 1;
     }
 
-    /** The last offset of a key; -1 if it is unknown. */
+    /** Returns the latest offset of a key, or -1 if the key is unknown. */
     public long get(ByteBuf bytes, int keyIndex, int keyLength) {
         hash(bytes, keyIndex, keyLength);
         return table[slot(table, hash.getLong(0), hash.getLong(Long.BYTES)) + 2] - 1;
@@ -111,7 +117,7 @@ public final class KeyOffsets {
         try {
             digest.digest(hashed, 0, DIGEST_BYTES);
         } catch (DigestException e) {
-            throw new IllegalStateException("room was given", e);
+            throw new IllegalStateException("the buffer is too small for a SHA-256 digest", e);
         }
     }
 

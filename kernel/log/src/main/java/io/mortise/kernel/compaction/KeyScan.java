@@ -8,7 +8,7 @@ import io.mortise.kernel.record.RecordCursor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
-/** The first walk: takes in the keys of what was appended since the last compaction. */
+/** The first pass of a compaction, which collects the keys appended since the last compaction. */
 public final class KeyScan {
     private final KeyOffsets keys;
     private final TransactionTrail trail;
@@ -17,8 +17,11 @@ public final class KeyScan {
     private boolean progressed;
 
     /**
-     * @param from offset that the scan begins at; records before it are passed over
-     * @param maxDecompressedBytes of one batch; one with more is left as it is
+     * Creates a scan that adds keys to {@code keys}.
+     *
+     * @param from the first offset to scan; earlier records are skipped
+     * @param maxDecompressedBytes the maximum decompressed size of a batch; larger batches are
+     *     skipped
      */
     public KeyScan(
             KeyOffsets keys,
@@ -33,9 +36,9 @@ public final class KeyScan {
     }
 
     /**
-     * Takes in the batch at {@code index}.
+     * Adds the keys of the batch at {@code index}.
      *
-     * @return false if there was no room for all its keys: the scan ends before it
+     * @return false if its keys did not all fit, in which case the scan ends before this batch
      */
     public boolean add(ByteBuf batch, int index) {
         boolean nothing = trail.passes(batch, index) || BatchFormat.control(batch, index);
@@ -54,7 +57,9 @@ public final class KeyScan {
             while (records != null && records.next()) {
                 if ((addressed || records.keyLength() >= 0) && records.offset() >= from) {
                     if (keys.full() && progressed) {
-                        return false; // the first batch goes in whatever it takes
+                        // The first batch is exempt from the limit, so that the scan makes
+                        // progress.
+                        return false;
                     }
                     put(records);
                 }

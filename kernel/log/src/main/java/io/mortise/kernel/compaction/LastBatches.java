@@ -9,9 +9,12 @@ import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The last batch of every producer that may come back: its sequence and epoch must be found. */
+/**
+ * Identifies the last batch of each known producer. Compaction keeps these batches so that the
+ * producer's sequence number and epoch can be recovered from the log.
+ */
 public final class LastBatches {
-    /** As the last offset of a producer: every batch of it stays. */
+    /** A value for a producer's last offset that makes compaction keep all of its batches. */
     public static final long ANY = Long.MAX_VALUE;
 
     private final Map<Long, Last> producers = new HashMap<>();
@@ -21,8 +24,8 @@ public final class LastBatches {
     /**
      * Adds a producer.
      *
-     * @param lastOffset of its last batch with records; -1 if only markers are known; {@link #ANY}
-     *     if it is not known which that is
+     * @param lastOffset the last offset of the producer's last data batch, -1 if only its markers
+     *     are known, or {@link #ANY} if its last batch cannot be identified
      */
     public void add(long producerId, short epoch, long lastOffset) {
         producers.put(producerId, new Last(lastOffset, epoch));

@@ -11,7 +11,7 @@ import io.netty.buffer.ByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
-/** Walks the records of one batch after the other, compressed or not. Not thread-safe. */
+/** Iterates over the records of one batch at a time, decompressing if needed. Not thread-safe. */
 final class OpenedBatch {
     private final Decompressor decompressor;
     private final RecordCursor cursor = new RecordCursor();
@@ -21,7 +21,10 @@ final class OpenedBatch {
         this.decompressor = new Decompressor(allocator, maxDecompressedBytes);
     }
 
-    /** Null if the records cannot be read; otherwise to be closed. */
+    /**
+     * Returns a cursor over the records of a batch, or null if they cannot be decompressed. The
+     * caller must call {@link #close} after using the cursor.
+     */
     @Nullable RecordCursor open(ByteBuf batch, int index) {
         if (BatchFormat.compression(batch, index) != 0) {
             records = decompressor.decompress(batch, index);
@@ -33,7 +36,7 @@ final class OpenedBatch {
         return cursor;
     }
 
-    /** Starts again at the first record of the batch that is open. */
+    /** Rewinds the cursor to the first record of the open batch. */
     void again(ByteBuf batch, int index) {
         ByteBuf apart = records;
         if (apart == null) {

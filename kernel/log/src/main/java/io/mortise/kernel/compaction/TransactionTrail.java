@@ -18,19 +18,25 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which transactions a walk over a log is inside of, batch after batch: records of aborted ones
- * count as nothing, and a marker may go once the walk meets no batch of its transaction any more.
+ * Tracks the transactions in progress during a sequential pass over a log. Records of aborted
+ * transactions can be discarded, and so can a marker if the pass saw no batch of its transaction.
  */
 public final class TransactionTrail {
     private final Deque<AbortedTransaction> ahead;
 
-    /** Aborted transactions that the walk is inside of: whether one of their batches was met. */
+    /**
+     * The aborted transactions in progress, by producer id. The value is true once a batch of the
+     * transaction has been seen.
+     */
     private final Map<Long, Boolean> aborted = new HashMap<>();
 
     private final Set<Long> committed = new HashSet<>();
 
     /**
-     * @param abortedTransactions that may have records where the walk goes
+     * Creates a tracker for one pass.
+     *
+     * @param abortedTransactions the aborted transactions that may have records in the range of the
+     *     pass
      */
     public TransactionTrail(List<AbortedTransaction> abortedTransactions) {
         List<AbortedTransaction> sorted =
@@ -41,10 +47,10 @@ public final class TransactionTrail {
     }
 
     /**
-     * Goes on over the batch at {@code index}.
+     * Advances over the batch at {@code index}.
      *
-     * @return whether its records may go: a batch of an aborted transaction, or the marker of one
-     *     that has no batches any more
+     * @return true if its records can be discarded: it belongs to an aborted transaction, or it is
+     *     the marker of a transaction with no remaining batches
      */
     boolean passes(ByteBuf batch, int index) {
         enter(BatchFormat.nextOffset(batch, index) - 1);
@@ -74,7 +80,8 @@ public final class TransactionTrail {
         }
         TransactionMarker marker = TransactionMarker.read(batch, index);
         if (marker == null) {
-            return false; // of a kind that is not ours to judge
+            // Keep control batches of unknown types.
+            return false;
         }
         if (marker.commit()) {
             return !committed.remove(marker.producerId());

@@ -15,29 +15,30 @@ import java.util.Base64;
 import java.util.random.RandomGenerator;
 
 /**
- * A data directory that this process owns: locked while open, and marked with what it is.
+ * The data directory of this process. It is locked while open, and its {@code meta.properties} file
+ * identifies its cluster and node.
  *
- * @param clusterId 22 characters of base64url
- * @param nodeId of the node whose data this is
- * @param lock held until closed
+ * @param clusterId the cluster id, 22 characters of base64url
+ * @param nodeId the id of the node that owns the data
+ * @param lock the directory lock, which is held until {@link #close}
  */
 public record DataDirectory(FileLayer files, String clusterId, int nodeId, Registration lock)
         implements AutoCloseable {
-    /** Version of the directory's layout. */
+    /** The version of the directory layout. */
     public static final int FORMAT_VERSION = 1;
 
-    /** The folder in which a restore works; while it is there, the directory is not whole. */
+    /** The working folder of a restore. While it exists, the data directory is incomplete. */
     public static final String RESTORING = "restoring";
 
     private static final String LOCK = "lock";
 
     /**
-     * Locks the directory; a new one is marked with a fresh cluster id, or with {@code clusterId}
-     * where the node joins others.
+     * Locks and validates a data directory. A new directory is initialized with {@code clusterId}
+     * if the node joins an existing cluster, and otherwise with a random cluster id.
      *
-     * @param where the directory, as the operator knows it; for messages
-     * @throws RefusedException in use, half restored, of a newer format, or of another cluster or
-     *     node
+     * @param where the name of the directory in error messages
+     * @throws RefusedException if the directory is in use, is partly restored, has a newer format,
+     *     or belongs to another cluster or node
      */
     public static DataDirectory open(
             FileLayer files,
@@ -51,8 +52,8 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
                     Reason.NOT_READY,
                     "a restore into the data directory "
                             + where
-                            + " has not finished; if none runs, empty the directory and restore"
-                            + " again");
+                            + " has not finished; if no restore is running, empty the directory and"
+                            + " restore again");
         }
         Registration lock = lock(files, where);
         try {
@@ -71,8 +72,8 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
     }
 
     /**
-     * 16 random bytes as base64url; never with a leading hyphen, which command lines take for an
-     * option.
+     * Returns 16 random bytes encoded as base64url. The result never starts with a hyphen, which a
+     * command line would treat as an option.
      */
     public static String newClusterId(RandomGenerator random) {
         byte[] bytes = new byte[16];
@@ -94,7 +95,7 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
                             + where
                             + " is in use by another Mortise, or cannot be locked: "
                             + PlainFailure.text(e)
-                            + "; stop that one, or start with another --data directory");
+                            + "; stop the other process, or start with another --data directory");
         }
     }
 
@@ -104,7 +105,11 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
         if (node != nodeId) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    where + " holds the data of node " + node + ", configured is node " + nodeId);
+                    where
+                            + " holds the data of node "
+                            + node
+                            + ", but this broker is configured as node "
+                            + nodeId);
         }
         if (properties.optional(DirectoryProperties.DIRECTORY_ID) != null) {
             throw new RefusedException(
@@ -112,8 +117,8 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
                     where
                             + " is a log directory of node "
                             + node
-                            + ", not its data directory; start with --data of that, and name this"
-                            + " one in logs.directories");
+                            + ", not its data directory; pass that node's data directory to --data,"
+                            + " and list this directory in logs.directories");
         }
         String cluster = properties.text(DirectoryProperties.CLUSTER_ID);
         if (clusterId != null && !cluster.equals(clusterId)) {
@@ -122,7 +127,7 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
                     where
                             + " belongs to cluster "
                             + cluster
-                            + ", configured is cluster "
+                            + ", but this broker is configured for cluster "
                             + clusterId);
         }
         return cluster;

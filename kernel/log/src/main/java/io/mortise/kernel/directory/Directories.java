@@ -24,24 +24,28 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The directories that keep this node's logs, and whether each is in service. One whose disk fails
- * is looked at again and again, with patience, and comes back by itself; the others never notice.
+ * The directories that store this node's logs, and whether each is in service. A directory whose
+ * disk fails is probed with exponential backoff and returns to service automatically. The other
+ * directories are not affected.
  *
- * <p>Any thread. Nothing but {@link #open} and {@link #close()} blocks.
+ * <p>Thread-safe. Only {@link #open} and {@link #close()} block.
  */
 public final class Directories implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Directories.class);
     private static final int LONGEST_DELAY = 100;
 
-    /** Who keeps logs in them. Called aside, one call per directory at a time. */
+    /**
+     * Callbacks of the component that stores logs in the directories. They run on the scheduler,
+     * one at a time per directory.
+     */
     public interface Keeper {
-        /** Opens what is to be open over the directory and is not yet. */
+        /** Opens the storage engines that should run in the directory and are not open yet. */
         void bringUp(LogDirectory directory) throws IOException;
 
-        /** The directory is in service again. */
+        /** Called when the directory has returned to service. */
         void back(LogDirectory directory);
 
-        /** Partitions that it keeps. */
+        /** Returns the number of partitions stored in the directory. */
         int partitions(LogDirectory directory);
     }
 
@@ -63,17 +67,20 @@ public final class Directories implements AutoCloseable {
         this.mounts = mounts;
     }
 
-    /** One that is taken as it is: nobody looks whether it works. */
+    /** Returns an instance with a single directory, which is never probed. */
     public static Directories alone() {
         return new Directories(List.of(LogDirectory.primary("data", null)), null, null);
     }
 
     /**
-     * Meets every directory. One that is missing, lost or does not work is out of service.
+     * Mounts all directories. A directory that is missing, has lost its identity or fails starts
+     * out of service.
      *
-     * @param states of the partitions, in the data directory; what is known is kept there
-     * @param random for ids of new directories
-     * @throws RefusedException a directory is in use, of another node or cluster, or there twice
+     * @param states the partition state folder of the data directory, which also stores the list of
+     *     known directories
+     * @param random the source of ids for new directories
+     * @throws RefusedException if a directory is in use, belongs to another node or cluster, or has
+     *     the same id as another
      */
     public static Directories open(
             LogDirectory primary,
@@ -111,20 +118,22 @@ public final class Directories implements AutoCloseable {
     }
 
     private DirectoryMounts mounts() {
-        return Objects.requireNonNull(mounts); // whoever is alone is taken as it is
+        // Null only in the instance from alone(), which never mounts or probes.
+        return Objects.requireNonNull(mounts);
     }
 
     private static boolean isOperatorsFault(RefusedException refused) {
         return switch (refused.refusal().reason()) {
             case INVALID_CONFIG, UNSUPPORTED, IN_USE -> true;
-            default -> false; // the disk's
+            default -> false; // a disk failure
         };
     }
 
     /**
-     * Begins to look after them.
+     * Starts monitoring the directories and registers their metrics.
      *
-     * @param firstDelayNanos between a failure and the second look; doubles up to 100 times that
+     * @param firstDelayNanos the delay before the first retry of a failed directory; it doubles
+     *     with each failure, up to 100 times this value
      */
     public void start(Scheduler on, Keeper forWhom, long firstDelayNanos, Metrics metrics) {
         scheduler = on;
@@ -152,22 +161,22 @@ public final class Directories implements AutoCloseable {
         }
     }
 
-    /** All of them, the data directory first. */
+    /** Returns all directories, with the data directory first. */
     public List<LogDirectory> all() {
         return all;
     }
 
-    /** The data directory. */
+    /** Returns the data directory. */
     public LogDirectory primary() {
         return all.getFirst();
     }
 
-    /** Whether there never was another one than the data directory. */
+    /** Returns true if this node has never had a log directory other than the data directory. */
     public boolean onlyPrimary() {
         return all.size() == 1 && (known == null || known.isEmpty());
     }
 
-    /** The directory with that id, if it was met. */
+    /** Returns the mounted directory with the given id, or null if there is none. */
     public @Nullable LogDirectory find(String id) {
         for (LogDirectory directory : all) {
             if (id.equals(directory.id())) {
@@ -177,13 +186,19 @@ public final class Directories implements AutoCloseable {
         return null;
     }
 
-    /** The directory's id or, if it was not met yet, that of what was there last. */
+    /**
+     * Returns the id of a directory. If it is not mounted yet, returns the id last recorded for its
+     * path, or null if there is none.
+     */
     public @Nullable String idOf(LogDirectory directory) {
         String id = directory.id();
         return id != null || known == null ? id : known.idAt(directory.name());
     }
 
-    /** Whether no directory has that id, nor one that was not met yet had it. */
+    /**
+     * Returns true if no configured directory has the given id, counting the last recorded ids of
+     * directories that are not mounted yet.
+     */
     public boolean isUnknown(String id) {
         for (LogDirectory directory : all) {
             if (id.equals(idOf(directory))) {
@@ -193,7 +208,7 @@ public final class Directories implements AutoCloseable {
         return true;
     }
 
-    /** Why nothing can be read from or written to the directory with that id. */
+    /** Returns the reason why the directory with the given id cannot be read or written. */
     public Refusal absence(String id) {
         LogDirectory met = find(id);
         if (met != null) {
@@ -214,16 +229,16 @@ public final class Directories implements AutoCloseable {
                         + (path == null ? "" : path + " ")
                         + "with id "
                         + id
-                        + " is not among logs.directories; name it there again");
+                        + " is not among logs.directories; add it to that setting again");
     }
 
     private static Refusal unavailable(String message) {
         return new Refusal(Reason.STORAGE_UNAVAILABLE, message);
     }
 
-    // Out of service, and back.
+    // Taking directories out of service and returning them.
 
-    /** Something failed that may be the disk's fault: has a look, aside. */
+    /** Probes a directory asynchronously after a failure that its disk may have caused. */
     public void suspect(LogDirectory directory) {
         Scheduler on = scheduler;
         boolean canLook = directory.files() != null || directory.source() != null;
@@ -277,14 +292,14 @@ public final class Directories implements AutoCloseable {
         if (before == null) {
             Keeper forWhom = keeper;
             LOG.error(
-                    "The log directory {} is out of service{}; it comes back by itself once it"
-                            + " works. {}",
+                    "The log directory {} is out of service{}; it returns to service automatically"
+                            + " once it works again. Cause: {}",
                     directory,
                     forWhom == null
                             ? ""
                             : " with its " + forWhom.partitions(directory) + " partitions",
                     said);
-            LOG.debug("{}", directory, cause);
+            LOG.debug("Stack trace of the failure of log directory {}", directory, cause);
         } else if (!before.equals(why)) {
             LOG.warn("The log directory {} is still out of service: {}", directory, said);
         }
@@ -297,7 +312,7 @@ public final class Directories implements AutoCloseable {
         return PlainFailure.text(cause);
     }
 
-    /** Gives the directories back. */
+    /** Stops monitoring and releases the directory locks. */
     @Override
     public void close() {
         closed = true;

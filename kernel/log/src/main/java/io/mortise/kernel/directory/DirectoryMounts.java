@@ -20,8 +20,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.random.RandomGenerator;
 
 /**
- * Finds log directories on the machine, sees whose they are, and takes them for this process. One
- * that was there before is never made anew. Any thread; blocks.
+ * Opens log directories, verifies their identity and locks them for this process. A directory that
+ * existed before is never recreated. Thread-safe; the methods block.
  */
 final class DirectoryMounts {
     private static final String LOCK = "lock";
@@ -34,11 +34,13 @@ final class DirectoryMounts {
     private final RandomGenerator random;
     private final ReentrantLock mounting = new ReentrantLock();
 
-    /** Guarded by the lock. */
+    /** Guarded by {@link #mounting}. */
     private boolean closed;
 
     /**
-     * @param random for ids of new directories
+     * Creates a mounter for the given directories.
+     *
+     * @param random the source of ids for new directories
      */
     DirectoryMounts(
             List<LogDirectory> all,
@@ -51,7 +53,7 @@ final class DirectoryMounts {
         this.random = random;
     }
 
-    /** Waits for the mount under way; nothing is mounted any more. */
+    /** Waits for a mount in progress and rejects all later ones. */
     void close() {
         mounting.lock();
         try {
@@ -62,9 +64,10 @@ final class DirectoryMounts {
     }
 
     /**
-     * Meets a directory: from now on it is locked and has an id.
+     * Opens and locks a directory, and assigns it an id if it is new.
      *
-     * @throws RefusedException it is in use, of another node or cluster, there twice, or lost
+     * @throws RefusedException if the directory is in use, belongs to another node or cluster, has
+     *     the same id as another, or has lost its identity file
      */
     void mount(LogDirectory directory) throws IOException {
         mounting.lock();
@@ -77,7 +80,7 @@ final class DirectoryMounts {
 
     private void mountAlone(LogDirectory directory) throws IOException {
         if (closed) {
-            throw new IOException("the broker stops");
+            throw new IOException("the broker is stopping");
         }
         String name = directory.name();
         boolean wasHere = known.idAt(name) != null;
@@ -98,7 +101,10 @@ final class DirectoryMounts {
         directory.mounted(id, files, lock);
     }
 
-    /** Whoever held the lock may have marked it meanwhile. */
+    /**
+     * Returns the id of a locked directory, creating one if needed. The id is read again because
+     * the previous holder of the lock may have created it.
+     */
     private String marked(FileLayer files, String name) throws IOException {
         String id = identity.read(files, name);
         return id == null ? identity.create(files, random) : id;
@@ -110,16 +116,17 @@ final class DirectoryMounts {
             throw new RefusedException(
                     Reason.STORAGE_FAILED,
                     name
-                            + " has no meta.properties: what it held is lost, or its disk is not"
-                            + " mounted. Mount it; if it is gone for good, name another directory"
-                            + " in its place and delete the topics that it kept");
+                            + " has no meta.properties: its contents are lost, or its disk is not"
+                            + " mounted. Mount the disk; if it is permanently lost, replace the"
+                            + " directory in logs.directories and delete the topics that it"
+                            + " stored");
         }
         if (!files.list("logs").isEmpty()) {
             throw new RefusedException(
                     Reason.STORAGE_FAILED,
                     name
-                            + " has logs and no meta.properties, so whose they are is not known."
-                            + " Restore that file, or name an empty directory");
+                            + " has logs and no meta.properties, so the node that owns them is"
+                            + " unknown. Restore that file, or configure an empty directory");
         }
     }
 
@@ -134,7 +141,8 @@ final class DirectoryMounts {
                                 + directory
                                 + " have the same id "
                                 + id
-                                + ": one is a copy of the other; name one of them");
+                                + ": one is a copy of the other; keep only one of them in"
+                                + " logs.directories");
             }
         }
     }
@@ -143,7 +151,7 @@ final class DirectoryMounts {
         try {
             return files.lock(LOCK);
         } catch (FileSystemException e) {
-            throw e; // the disk's fault
+            throw e; // a disk failure, not a lock conflict
         } catch (IOException e) {
             throw new RefusedException(
                     Reason.IN_USE,
@@ -154,7 +162,7 @@ final class DirectoryMounts {
         }
     }
 
-    /** Does with the disk what logs do. */
+    /** Tests a directory by verifying its id and by writing, forcing and deleting a small file. */
     void probe(LogDirectory directory) throws IOException {
         FileLayer files = Objects.requireNonNull(directory.files());
         if (!directory.isPrimary()) {
@@ -164,9 +172,9 @@ final class DirectoryMounts {
                         directory
                                 + " had the id "
                                 + directory.id()
-                                + " and has "
-                                + (id == null ? "none" : id)
-                                + " now: another disk is mounted there");
+                                + " and now has "
+                                + (id == null ? "no id" : id)
+                                + ": a different disk is mounted there");
             }
         }
         files.delete(PROBE);

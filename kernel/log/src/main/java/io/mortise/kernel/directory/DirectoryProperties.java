@@ -16,13 +16,18 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Properties;
 
-/** {@code meta.properties}: says of a directory whose it is. Written once, as a whole. */
+/**
+ * The {@code meta.properties} file, which identifies the cluster and node that own a directory. It
+ * is written once, atomically.
+ */
 final class DirectoryProperties {
     static final String FILE = "meta.properties";
     static final String CLUSTER_ID = "cluster.id";
     static final String NODE_ID = "node.id";
 
-    /** Only a directory of {@code logs.directories} has one. */
+    /**
+     * The key of the directory id. Only directories listed in {@code logs.directories} have one.
+     */
     static final String DIRECTORY_ID = "directory.id";
 
     private static final String VERSION = "format.version";
@@ -36,10 +41,10 @@ final class DirectoryProperties {
     }
 
     /**
-     * What the directory says; null if it says nothing.
+     * Reads the properties of a directory, or returns null if the file does not exist.
      *
-     * @param where the directory, as the operator knows it; for messages
-     * @throws RefusedException of a newer format, or damaged
+     * @param where the name of the directory in error messages
+     * @throws RefusedException if the file has a newer format or is damaged
      */
     static @Nullable DirectoryProperties read(FileLayer files, String where) throws IOException {
         if (!files.exists(FILE)) {
@@ -55,9 +60,9 @@ final class DirectoryProperties {
                             + FILE
                             + " has format version "
                             + version
-                            + ", this version of Mortise understands "
+                            + ", but this version of Mortise understands "
                             + DataDirectory.FORMAT_VERSION
-                            + " and below");
+                            + " and below; use a newer version of Mortise");
         }
         return read;
     }
@@ -75,7 +80,7 @@ final class DirectoryProperties {
         }
     }
 
-    /** Durable when this returns. */
+    /** Writes the file. It is durable when this method returns. */
     static void write(FileLayer files, String clusterId, int nodeId, @Nullable String directoryId)
             throws IOException {
         String text =
@@ -104,7 +109,12 @@ final class DirectoryProperties {
         if (value == null) {
             throw new RefusedException(
                     Reason.CORRUPT,
-                    where + "/" + FILE + " has no '" + key + "'; restore it from a copy");
+                    where
+                            + "/"
+                            + FILE
+                            + " has no property '"
+                            + key
+                            + "'; restore the file from a backup");
         }
         return value;
     }
@@ -119,11 +129,11 @@ final class DirectoryProperties {
                     where
                             + "/"
                             + FILE
-                            + " has '"
+                            + " sets '"
                             + key
-                            + "' as '"
+                            + "' to '"
                             + value
-                            + "', which is no number; restore it from a copy");
+                            + "', which is not a number; restore the file from a backup");
         }
     }
 }

@@ -16,9 +16,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The log directories that this node ever had, in {@code directories}: a {@link SmallFile} with
- * magic {@code MPDS}: count 4, each id and path (length 2, UTF-8). One that is known is never made
- * anew. Any thread. Only {@link #note} blocks, because the health route reads this class.
+ * Records every log directory that this node has ever used, so that a missing directory is never
+ * recreated empty. The list is a {@link SmallFile} named {@code directories} with the magic {@code
+ * MPDS}. Its body is a 4-byte count followed by the id and path of each directory, each as a 2-byte
+ * length and UTF-8 text.
+ *
+ * <p>Thread-safe. Only {@link #note} blocks, because the health route reads this class.
  */
 final class KnownDirectories {
     private static final int MAGIC = 0x4D504453;
@@ -26,13 +29,14 @@ final class KnownDirectories {
 
     private final SmallFile file;
 
-    /** Replaced as a whole after construction. */
+    /** Copied on write after construction. */
     private volatile Map<String, String> pathsById = new LinkedHashMap<>();
 
     /**
-     * Reads what is known.
+     * Loads the list of known directories.
      *
-     * @throws RefusedException the file is damaged: it cannot be told what is missing
+     * @throws RefusedException if the file is damaged, because missing directories could then not
+     *     be detected
      */
     KnownDirectories(FileLayer states) throws IOException {
         file = new SmallFile(states, "", "directories", MAGIC, VERSION);
@@ -45,9 +49,10 @@ final class KnownDirectories {
         } else if (file.exists()) {
             throw new RefusedException(
                     Reason.CORRUPT,
-                    "partitions/directories of the data directory is damaged, so it is not known"
-                            + " whether a log directory is missing. See to it that every directory"
-                            + " of logs.directories is mounted, delete that file, start again");
+                    "the file partitions/directories in the data directory is damaged, so missing"
+                        + " log directories cannot be detected. Make sure that every directory in"
+                        + " logs.directories is mounted, delete that file and start the broker"
+                        + " again");
         }
     }
 
@@ -61,7 +66,7 @@ final class KnownDirectories {
         return pathsById.isEmpty();
     }
 
-    /** What was last at a path; null if nothing. */
+    /** Returns the id of the last directory recorded at a path, or null if there is none. */
     @Nullable String idAt(String path) {
         String last = null;
         for (Map.Entry<String, String> entry : pathsById.entrySet()) {
@@ -70,12 +75,12 @@ final class KnownDirectories {
         return last;
     }
 
-    /** Where a directory was last; null if it is not known. */
+    /** Returns the last known path of a directory, or null if the id is unknown. */
     @Nullable String pathOf(String id) {
         return pathsById.get(id);
     }
 
-    /** A directory is there; durable when this returns. */
+    /** Records the path of a directory. The change is durable when this method returns. */
     synchronized void note(String id, String path) throws IOException {
         if (path.equals(pathsById.get(id))) {
             return;

@@ -13,19 +13,21 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A directory that keeps logs: the data directory itself, or one of {@code logs.directories}, which
- * is found again by the id that it carries. {@link Directories} says whether it is in service. Any
- * thread.
+ * A directory that stores logs: either the data directory or an entry of {@code logs.directories},
+ * which is recognized by the id stored in it. {@link Directories} decides whether it is in service.
+ * Thread-safe.
  */
 public final class LogDirectory {
-    /** Id of the data directory. */
+    /** The id of the data directory. */
     public static final String PRIMARY = "";
 
-    /** The place of a directory on the machine. */
+    /** Opens a directory in the file system. */
     @FunctionalInterface
     public interface Source {
         /**
-         * @param create whether it is made if absent; else that fails
+         * Opens the directory.
+         *
+         * @param create true to create the directory if it is missing, false to fail in that case
          */
         FileLayer open(boolean create) throws IOException;
     }
@@ -39,7 +41,7 @@ public final class LogDirectory {
     private volatile @Nullable Registration lock;
     private volatile @Nullable Refusal offline;
 
-    // Of Directories, which looks at one directory at a time.
+    // Probe state, owned by Directories. At most one probe per directory runs at a time.
     final AtomicBoolean looking = new AtomicBoolean();
     int failures;
 
@@ -51,15 +53,15 @@ public final class LogDirectory {
     }
 
     /**
-     * The data directory.
+     * Creates the data directory's entry.
      *
-     * @param files null where nobody looks whether it works
+     * @param files the files of the directory, or null if it is never probed
      */
     public static LogDirectory primary(String name, @Nullable FileLayer files) {
         return primary(name, name, files);
     }
 
-    /** The data directory, whose path differs from its name. */
+    /** Creates the data directory's entry with a path that differs from its name. */
     public static LogDirectory primary(String name, String path, @Nullable FileLayer files) {
         var primary = new LogDirectory(0, name, path, null);
         primary.id = PRIMARY;
@@ -68,41 +70,41 @@ public final class LogDirectory {
     }
 
     /**
-     * One of {@code logs.directories}.
+     * Creates the entry for a directory of {@code logs.directories}.
      *
-     * @param number from 1, in the order of the configuration
-     * @param name its path, as operators know it
+     * @param number the position in that setting, starting at 1
+     * @param name the path of the directory, as shown to operators
      */
     public static LogDirectory other(int number, String name, Source source) {
         return new LogDirectory(number, name, name, source);
     }
 
-    /** 0 for the data directory. */
+    /** Returns the position in {@code logs.directories} from 1, or 0 for the data directory. */
     public int number() {
         return number;
     }
 
-    /** For messages and labels. */
+    /** Returns the name used in messages and metric labels. */
     public String name() {
         return name;
     }
 
-    /** Where it is on the machine. */
+    /** Returns the path in the file system. */
     public String path() {
         return path;
     }
 
-    /** Whether it is the data directory. */
+    /** Returns true if this is the data directory. */
     public boolean isPrimary() {
         return number == 0;
     }
 
-    /** Null until it was met. */
+    /** Returns the directory id, or null until the directory is mounted. */
     public @Nullable String id() {
         return id;
     }
 
-    /** Null until it was met, or where nobody looks whether it works. */
+    /** Returns the directory's files, or null if it is not mounted yet or is never probed. */
     @Nullable FileLayer files() {
         return files;
     }
@@ -111,7 +113,7 @@ public final class LogDirectory {
         return source;
     }
 
-    /** Why it is out of service; null if it is not. */
+    /** Returns the reason why the directory is out of service, or null if it is in service. */
     public @Nullable Refusal offline() {
         return offline;
     }

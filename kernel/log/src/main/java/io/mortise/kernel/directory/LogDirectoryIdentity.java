@@ -12,25 +12,25 @@ import java.io.IOException;
 import java.util.random.RandomGenerator;
 
 /**
- * Which of a node's log directories ({@code logs.directories}) one is: found by this wherever it is
- * mounted. Any thread; blocks.
+ * Reads and creates the ids of a node's log directories ({@code logs.directories}). The id
+ * identifies a directory regardless of where it is mounted. Thread-safe; the methods block.
  */
 public final class LogDirectoryIdentity {
     private final String clusterId;
     private final int nodeId;
 
-    /** Of the directories of one node. */
+    /** Creates an instance for the directories of the given node. */
     public LogDirectoryIdentity(String clusterId, int nodeId) {
         this.clusterId = clusterId;
         this.nodeId = nodeId;
     }
 
     /**
-     * The id that the directory carries, 22 characters of base64url; null if it carries none.
+     * Returns the id stored in a directory (22 characters of base64url), or null if it has none.
      *
-     * @param where the directory, as the operator knows it; for messages
-     * @throws RefusedException of another cluster or node, a data directory, of a newer format, or
-     *     damaged (CORRUPT)
+     * @param where the name of the directory in error messages
+     * @throws RefusedException if the directory belongs to another cluster or node, is a data
+     *     directory, has a newer format, or has a damaged identity file (reason {@code CORRUPT})
      */
     public @Nullable String read(FileLayer files, String where) throws IOException {
         DirectoryProperties found = DirectoryProperties.read(files, where);
@@ -48,21 +48,24 @@ public final class LogDirectoryIdentity {
                             + node
                             + " of cluster "
                             + cluster
-                            + ", this is node "
+                            + ", but this is node "
                             + nodeId
                             + " of cluster "
                             + clusterId
-                            + "; take it out of logs.directories, or name an empty directory");
+                            + "; remove it from logs.directories, or replace it with an empty"
+                            + " directory");
         }
         if (found.optional(DirectoryProperties.DIRECTORY_ID) == null) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    where + " is a data directory; logs.directories names others than that");
+                    where
+                            + " is a data directory and cannot be used as a log directory; remove"
+                            + " it from logs.directories");
         }
         return found.text(DirectoryProperties.DIRECTORY_ID);
     }
 
-    /** Gives a directory without identity one; durable when this returns. */
+    /** Assigns an id to a directory that has none. The id is durable when this method returns. */
     public String create(FileLayer files, RandomGenerator random) throws IOException {
         String id = DataDirectory.newClusterId(random);
         DirectoryProperties.write(files, clusterId, nodeId, id);

@@ -16,8 +16,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A file that is replaced as a whole: written beside, forced, renamed. Layout, big endian: magic,
- * version, length of the body, CRC-32C of the body, body. One thread at a time; may block.
+ * A file that is replaced atomically by writing a temporary file, forcing it and renaming it. The
+ * layout is big-endian: magic, version, body length, CRC-32C of the body, body. Not thread-safe;
+ * the methods may block.
  */
 public final class SmallFile {
     private static final Logger LOG = LoggerFactory.getLogger(SmallFile.class);
@@ -30,7 +31,9 @@ public final class SmallFile {
     private final int version;
 
     /**
-     * @param directory empty for the root
+     * Creates a handle for a file without accessing it.
+     *
+     * @param directory the folder of the file, or an empty string for the root
      */
     public SmallFile(FileLayer files, String directory, String name, int magic, int version) {
         this.files = files;
@@ -49,9 +52,10 @@ public final class SmallFile {
     }
 
     /**
-     * The body that was written last; null if there is none or it is damaged.
+     * Returns the body that was written last, or null if the file is missing, is damaged or has an
+     * older version.
      *
-     * @throws IOException it has a newer version, or cannot be read
+     * @throws IOException if the file has a newer version or cannot be read
      */
     public @Nullable ByteBuffer read() throws IOException {
         if (!files.exists(path)) {
@@ -59,7 +63,7 @@ public final class SmallFile {
         }
         ByteBuffer body = body(content());
         if (body == null) {
-            LOG.warn("File {} is damaged, or of an older version, and passed over", path);
+            LOG.warn("Ignoring file {} because it is damaged or has an older format version", path);
         }
         return body;
     }
@@ -68,7 +72,7 @@ public final class SmallFile {
         try (StorageFile file = files.open(path, OpenMode.READ)) {
             var content = ByteBuffer.allocate(Math.toIntExact(file.size()));
             while (content.hasRemaining() && file.read(content, content.position()) > 0) {
-                // Until the end.
+                // Read until the buffer is full or the file ends.
             }
             return content.flip();
         }
@@ -84,7 +88,8 @@ public final class SmallFile {
                     path + " has version " + found + "; this broker reads up to " + version);
         }
         if (found < version) {
-            return null; // what it holds can be found out again
+            // The contents of an older version can be rebuilt.
+            return null;
         }
         int length = content.getInt();
         int crc = content.getInt();
@@ -97,7 +102,7 @@ public final class SmallFile {
         return (int) crc.getValue();
     }
 
-    /** Replaces the file; durable when this returns. */
+    /** Replaces the file. The new contents are durable when this method returns. */
     public void write(byte[] body) throws IOException {
         var content = ByteBuffer.allocate(HEADER_BYTES + body.length);
         content.putInt(magic).putInt(version).putInt(body.length);
@@ -115,7 +120,7 @@ public final class SmallFile {
         files.forceDirectory(directory);
     }
 
-    /** Durable when this returns; absent is no error. */
+    /** Deletes the file if it exists. The deletion is durable when this method returns. */
     public void delete() throws IOException {
         if (files.exists(path) || files.exists(path + ".new")) {
             files.delete(path + ".new");

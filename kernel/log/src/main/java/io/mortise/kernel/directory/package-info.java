@@ -1,18 +1,19 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The directories that keep a node's logs, whether each is in service, and small files that are
- * replaced as a whole.
+ * Manages the directories that store a node's logs, tracks whether each is in service, and provides
+ * small files that are replaced atomically.
  *
  * <p>Imports {@code runtime}.
  *
  * <ul>
- *   <li>A disk that fails or is missing takes only its own partitions out of service, and comes
- *       back without a restart ({@code DirectoriesTest}, {@code LogDirectoriesTest}).
- *   <li>A directory that was there once is never taken for a new, empty one ({@code
+ *   <li>A failed or missing disk takes only its own partitions out of service, and they return
+ *       without a restart ({@code DirectoriesTest}, {@code LogDirectoriesTest}).
+ *   <li>A directory that existed before is never mistaken for a new, empty one ({@code
  *       DirectoriesTest}).
- *   <li>A file of a newer version is refused with both versions ({@code NewerFilesTest}).
- *   <li>One process owns a data directory ({@code DataDirectoryTest}).
+ *   <li>A file with a newer format version is refused with a message that names both versions
+ *       ({@code NewerFilesTest}).
+ *   <li>Only one process at a time owns a data directory ({@code DataDirectoryTest}).
  * </ul>
  */
 @NullMarked

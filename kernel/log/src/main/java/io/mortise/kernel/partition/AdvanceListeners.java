@@ -15,7 +15,10 @@ import java.util.Arrays;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Who hears that a log moved; at most one task per listener waits at a time. Any thread. */
+/**
+ * The listeners that are notified when a partition's offsets or leadership change. At most one
+ * notification per listener is pending at a time. Thread-safe.
+ */
 final class AdvanceListeners {
     private static final Logger LOG = LoggerFactory.getLogger(AdvanceListeners.class);
     private static final Entry[] NONE = {};
@@ -45,14 +48,17 @@ final class AdvanceListeners {
         }
     }
 
-    /** Something moved. Under no lock. */
+    /** Notifies all listeners. Must be called without holding a lock. */
     void signal() {
         for (Entry entry : entries) {
             entry.signal();
         }
     }
 
-    /** Only the log's end did. Under no lock. */
+    /**
+     * Notifies only the listeners that follow the log end offset. Must be called without holding a
+     * lock.
+     */
     void signalAppended() {
         for (Entry entry : entries) {
             if (entry.sequenced) {
@@ -85,14 +91,15 @@ final class AdvanceListeners {
 
         @Override
         public void run() {
-            waiting.set(false); // before looking, so that what moves from now on is told again
+            // Reset before the callback, so that any later change causes another notification.
+            waiting.set(false);
             if (closed) {
                 return;
             }
             try {
                 listener.advanced(partition);
             } catch (RuntimeException e) {
-                LOG.error("A listener of {} failed", partition, e);
+                LOG.error("An advance listener of {} threw an exception", partition, e);
             }
         }
 

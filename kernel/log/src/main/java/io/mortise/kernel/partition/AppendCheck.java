@@ -12,16 +12,16 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the headers of what is to be appended. Pure. */
+/** Validates the headers of batches before they are appended. Has no state or side effects. */
 final class AppendCheck {
     private AppendCheck() {}
 
-    /** Null if {@code batches} may be placed as they are. */
+    /** Returns the reason to refuse {@code batches}, or null if they are valid. */
     static @Nullable Refusal refusal(ByteBuf batches, Origin origin, PartitionSettings settings) {
         int at = batches.readerIndex();
         int end = batches.writerIndex();
         if (at == end) {
-            return new Refusal(Reason.INVALID_REQUEST, "Nothing to append");
+            return new Refusal(Reason.INVALID_REQUEST, "The append contains no record batch");
         }
         boolean alone = end - at == sizeOrZero(batches, at, end);
         while (at < end) {
@@ -51,30 +51,33 @@ final class AppendCheck {
             PartitionSettings settings,
             boolean alone) {
         if (size == 0 || batches.getByte(at + BatchHeader.MAGIC) != 2) {
-            return new Refusal(Reason.CORRUPT, "Not a whole record batch of version 2");
+            return new Refusal(
+                    Reason.CORRUPT, "The data is not a complete record batch of format version 2");
         }
         int most = origin == Origin.CLIENT ? settings.maxBatchBytes() : settings.maxPayloadBytes();
         if (size > most && (origin == Origin.CLIENT || largestPayload(batches, at, size) > most)) {
             return new Refusal(
-                    Reason.TOO_LARGE, "Batch of " + size + " bytes; max.message.bytes is " + most);
+                    Reason.TOO_LARGE,
+                    "Batch of " + size + " bytes is too large; max.message.bytes is " + most);
         }
         if (batches.getInt(at + BatchHeader.LAST_OFFSET_DELTA) < 0) {
-            return new Refusal(Reason.CORRUPT, "Last offset delta is negative");
+            return new Refusal(Reason.CORRUPT, "The last offset delta of the batch is negative");
         }
         int attributes = batches.getShort(at + BatchHeader.ATTRIBUTES);
         if (origin == Origin.CLIENT && (attributes & BatchHeader.BROKER_BUILT) != 0) {
-            return new Refusal(Reason.INVALID_REQUEST, "Attribute bit 14 is the broker's");
+            return new Refusal(
+                    Reason.INVALID_REQUEST, "Batch attribute bit 14 is reserved for the broker");
         }
         if ((attributes & BatchHeader.CONTROL) != 0) {
-            return new Refusal(Reason.INVALID_REQUEST, "Control batches are the broker's");
+            return new Refusal(Reason.INVALID_REQUEST, "Only the broker may write control batches");
         }
         return producer(batches, at, origin, alone);
     }
 
     /**
-     * Of the messages in a batch that the broker built. What it adds to one does not count: a
-     * message that was taken once is taken again, as a dead letter say, however much its headers
-     * have grown.
+     * Returns the size of the largest record value in a batch built by the broker, or the size of
+     * the batch if it is compressed. Headers are not counted, so that a message that was accepted
+     * once is accepted again, for example as a dead letter, however much the broker has added.
      */
     private static int largestPayload(ByteBuf batches, int at, int size) {
         if ((batches.getShort(at + BatchHeader.ATTRIBUTES) & BatchHeader.COMPRESSION_MASK) != 0) {
@@ -96,23 +99,26 @@ final class AppendCheck {
                     (batches.getShort(at + BatchHeader.ATTRIBUTES) & BatchHeader.TRANSACTIONAL)
                             != 0;
             return transactional
-                    ? new Refusal(Reason.INVALID_REQUEST, "A transaction needs a producer id")
+                    ? new Refusal(
+                            Reason.INVALID_REQUEST, "A transactional batch needs a producer id")
                     : null;
         }
         if (!alone) {
             return new Refusal(
-                    Reason.INVALID_REQUEST, "An idempotent producer appends one batch at a time");
+                    Reason.INVALID_REQUEST,
+                    "An idempotent producer must append one batch at a time");
         }
         int sequence = batches.getInt(at + BatchHeader.BASE_SEQUENCE);
         if (batches.getShort(at + BatchHeader.PRODUCER_EPOCH) < 0
                 || sequence < (origin == Origin.CLIENT ? 0 : -1)) {
             return new Refusal(
-                    Reason.INVALID_REQUEST, "A producer id needs an epoch and a sequence number");
+                    Reason.INVALID_REQUEST,
+                    "A batch with a producer id needs a producer epoch and a sequence number");
         }
         return null;
     }
 
-    /** Whether a producer with an id made the batch at {@code at}. */
+    /** Returns true if the batch at {@code at} has a producer id. */
     static boolean produced(ByteBuf batches, int at) {
         return batches.getLong(at + BatchHeader.PRODUCER_ID) >= 0;
     }

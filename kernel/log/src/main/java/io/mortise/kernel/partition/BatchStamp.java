@@ -8,16 +8,20 @@ import io.mortise.spi.record.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Writes into batches what the log decides. Guarded by the partition's lock. */
+/**
+ * Writes the base offset, leader epoch and log append time into batch headers. Guarded by the
+ * partition's lock.
+ */
 final class BatchStamp {
     private final CRC32C crc = new CRC32C();
 
     /**
-     * Numbers the batches between {@code from} and {@code to}; base offset and epoch lie outside of
-     * the checksum.
+     * Assigns offsets to the batches between the byte positions {@code from} and {@code to}. The
+     * checksum does not cover the base offset and leader epoch, so only a log append time requires
+     * a new checksum.
      *
-     * @param timeMillis the time of append, or -1 if records keep their own
-     * @return one past the last offset
+     * @param timeMillis the log append time, or -1 if the records keep their own timestamps
+     * @return the offset after the last record
      */
     long stamp(
             RingChunk chunk, int from, int to, long baseOffset, int leaderEpoch, long timeMillis) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Batches in the ring, shared with every other reader. */
+/** A read result that refers to batches in the ring. The memory is shared with other readers. */
 final class CachedBatches implements FetchedBatches {
     private final long baseOffset;
     private final long nextOffset;
@@ -30,9 +30,9 @@ final class CachedBatches implements FetchedBatches {
     }
 
     /**
-     * Whole batches from the one that holds {@code offset} to {@code limitOffset}.
+     * Reads whole batches from the one that contains {@code offset} up to {@code limitOffset}.
      *
-     * @return null if they are not, or no longer, in {@code chunks}
+     * @return the batches, or null if {@code chunks} does not contain them or has been released
      */
     static @Nullable FetchedBatches read(
             RingChunk[] chunks, long offset, long limitOffset, int maxBytes) {
@@ -50,7 +50,7 @@ final class CachedBatches implements FetchedBatches {
         }
         var collected = new Collector(chunk, from, last);
         while (++at < chunks.length && collected.add(chunks[at], limitOffset, maxBytes)) {
-            // Goes on as long as whole chunks fit.
+            // Add batches from the following chunks until a limit is reached.
         }
         return new CachedBatches(collected);
     }

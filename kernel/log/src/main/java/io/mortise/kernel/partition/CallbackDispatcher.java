@@ -15,9 +15,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Tells callbacks on one executor, one task at a time, whatever number of partitions they come
- * from. Holds the executor only weakly while it has nothing to tell, so that a removed plugin's
- * loops can be collected.
+ * Runs the append callbacks of all partitions on one executor, with one task at a time. While no
+ * callback is ready, the executor is only weakly referenced, so that the event loops of a removed
+ * plugin can be garbage collected.
  */
 final class CallbackDispatcher implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(CallbackDispatcher.class);
@@ -43,8 +43,8 @@ final class CallbackDispatcher implements Runnable {
     }
 
     /**
-     * Notes that {@code lane} can tell something; {@link #fire} follows once no lock is held. Under
-     * the lane's partition's lock.
+     * Registers a queue that has callbacks ready. The caller holds the lock of the queue's
+     * partition, and must call {@link #fire} after releasing it.
      */
     void add(CallbackQueue lane) {
         lock.lock();
@@ -59,7 +59,10 @@ final class CallbackDispatcher implements Runnable {
         }
     }
 
-    /** Sees that what was added is told. Under no lock. */
+    /**
+     * Schedules a task for the registered queues, unless one is already scheduled. Must be called
+     * without holding a lock.
+     */
     void fire() {
         Executor target = claim();
         if (target == null) {
@@ -97,7 +100,7 @@ final class CallbackDispatcher implements Runnable {
         }
     }
 
-    /** On the executor. */
+    /** Runs the callbacks that are ready. Called on the executor. */
     @Override
     public void run() {
         for (int i = 0; i < LANES_PER_TURN; i++) {
@@ -120,7 +123,10 @@ final class CallbackDispatcher implements Runnable {
         }
     }
 
-    /** Callbacks may append, and so on: others on the executor get their turn in between. */
+    /**
+     * Continues in a new task. Callbacks may append and cause further callbacks, which would
+     * otherwise starve the executor's other tasks.
+     */
     private void goOnLater() {
         Executor target = running();
         if (target == null || !ForeignExecutors.on(target, this)) {
@@ -158,7 +164,7 @@ final class CallbackDispatcher implements Runnable {
             try {
                 batch.callback(i).completed(batch.refusal(i));
             } catch (RuntimeException e) {
-                LOG.error("A callback of an append failed", e);
+                LOG.error("An append callback threw an exception", e);
             }
         }
     }

@@ -7,11 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** The completer of each executor, so that one task of a round tells about all partitions. */
+/**
+ * Holds one {@link CallbackDispatcher} per executor, so that a single task per write round runs the
+ * callbacks of all partitions.
+ */
 final class CallbackDispatchers {
     private final List<CallbackDispatcher> dispatchers = new ArrayList<>();
 
-    /** Any thread; called when a partition meets an executor that it does not know. */
+    /**
+     * Returns the dispatcher of an executor, creating it if needed. Called on any thread when a
+     * partition has no callback queue for the executor yet.
+     */
     synchronized CallbackDispatcher of(Executor executor) {
         dispatchers.removeIf(CallbackDispatcher::forgotten);
         for (CallbackDispatcher dispatcher : dispatchers) {

@@ -13,8 +13,8 @@ import java.util.Arrays;
 import java.util.concurrent.Executor;
 
 /**
- * The callbacks of one partition and executor, in the order of the appends. Guarded by the
- * partition's lock; {@link #queued} by the completer's.
+ * The pending append callbacks of one partition for one executor, in append order. Guarded by the
+ * partition's lock, except {@link #queued}, which is guarded by the dispatcher's lock.
  */
 final class CallbackQueue {
     private static final AckLevel[] LEVELS = AckLevel.values();
@@ -22,7 +22,7 @@ final class CallbackQueue {
     final CallbackQueues among;
     final CallbackDispatcher dispatcher;
 
-    /** Waits in the completer's queue. */
+    /** True while this queue is in the dispatcher's ready list. */
     boolean queued;
 
     private long[] ends = new long[8];
@@ -32,7 +32,9 @@ final class CallbackQueue {
     private int head;
     private int size;
 
-    /** Held only while someone waits, see {@link CallbackDispatcher}. */
+    /**
+     * The executor, referenced only while callbacks are pending; see {@link CallbackDispatcher}.
+     */
     private @Nullable Executor executor;
 
     CallbackQueue(CallbackQueues among, CallbackDispatcher dispatcher) {
@@ -81,7 +83,7 @@ final class CallbackQueue {
         head = 0;
     }
 
-    /** Whether the first one can be told. */
+    /** Returns true if the oldest pending append has reached its acknowledgement level. */
     boolean ready(long writtenOffset, long durableOffset) {
         return size > 0 && reached(head, writtenOffset, durableOffset);
     }
@@ -94,7 +96,7 @@ final class CallbackQueue {
         };
     }
 
-    /** Moves those that can be told into {@code batch} until it is full. */
+    /** Moves the callbacks that are ready into {@code batch} until it is full. */
     void drain(CallbackBatch batch, long writtenOffset, long durableOffset) {
         while (!batch.full() && ready(writtenOffset, durableOffset)) {
             AppendCallback callback = callbacks[head];
@@ -111,7 +113,10 @@ final class CallbackQueue {
         }
     }
 
-    /** Those that have not reached their level never will: all can be told, in order. */
+    /**
+     * Fails the appends that have not reached their acknowledgement level. Afterwards all callbacks
+     * are ready, in their original order.
+     */
     void fail(Refusal refusal, long writtenOffset, long durableOffset) {
         for (int i = 0; i < size; i++) {
             int at = (head + i) & (ends.length - 1);
@@ -122,7 +127,7 @@ final class CallbackQueue {
         }
     }
 
-    /** Callbacks on their way out of the lock. */
+    /** Callbacks that were collected under the partition's lock and run after it is released. */
     static final class CallbackBatch {
         private final AppendCallback[] callbacks = new AppendCallback[128];
         private final @Nullable Refusal[] refusals = new Refusal[128];

@@ -14,7 +14,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Who waits for appends of one partition, by executor. Guarded by the partition's lock. */
+/**
+ * The pending append callbacks of one partition, with one queue per executor. Guarded by the
+ * partition's lock.
+ */
 final class CallbackQueues {
     private static final int FEW = 8;
 
@@ -27,7 +30,10 @@ final class CallbackQueues {
         this.dispatchers = dispatchers;
     }
 
-    /** The completer to fire, or null if it is not yet time. */
+    /**
+     * Adds a callback. Returns the dispatcher that the caller must fire, or null if no callback of
+     * that executor is ready yet.
+     */
     @Nullable CallbackDispatcher await(
             Executor executor, long endOffset, AckLevel level, AppendCallback callback) {
         CallbackQueue lane = of(executor);
@@ -58,7 +64,10 @@ final class CallbackQueues {
         return lane;
     }
 
-    /** Adds the completers that have something to tell now to {@code touched}. */
+    /**
+     * Registers each queue that has callbacks ready with its dispatcher, and adds those dispatchers
+     * to {@code touched}.
+     */
     void touchReady(List<CallbackDispatcher> touched) {
         for (CallbackQueue lane : lanes) {
             if (isReady(lane)) {
@@ -70,21 +79,24 @@ final class CallbackQueues {
         }
     }
 
-    /** Whoever has not reached its level never will; all are ready then. */
+    /**
+     * Fails the appends that have not reached their acknowledgement level, which makes all
+     * callbacks ready.
+     */
     void fail(Refusal why) {
         for (CallbackQueue lane : lanes) {
             lane.fail(why, log.writtenOffset, log.highWatermark);
         }
     }
 
-    /** Nobody waits here any more, once those who are ready were touched. */
+    /** Removes all queues. Call {@link #touchReady} first, so that their callbacks still run. */
     void clear() {
         lanes = new CallbackQueue[0];
     }
 
-    // On the executor, not under the lock.
+    // The following methods are called on the executor and take the lock themselves.
 
-    /** Takes out what can be told now. */
+    /** Moves the callbacks of {@code lane} that are ready into {@code batch}. */
     void drain(CallbackQueue lane, CallbackBatch batch) {
         log.lock.lock();
         try {
@@ -94,7 +106,7 @@ final class CallbackQueues {
         }
     }
 
-    /** Puts {@code lane} back into its completer's queue if it has more to tell. */
+    /** Registers {@code lane} with its dispatcher again if it has more callbacks ready. */
     void touch(CallbackQueue lane) {
         log.lock.lock();
         try {

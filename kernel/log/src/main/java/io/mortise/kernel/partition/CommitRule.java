@@ -6,28 +6,30 @@ package io.mortise.kernel.partition;
 import io.mortise.spi.Durability;
 
 /**
- * Says when what was appended is committed, which alone moves the high watermark: readers that keep
- * a position see what is below it, and appends at level {@code DURABLE} are acknowledged then. A
- * log that is opened is committed up to where its engine ends.
+ * Decides when appended batches are committed. Only a commit advances the high watermark. It makes
+ * the batches visible to readers that keep a position and acknowledges appends at level {@code
+ * DURABLE}. When a log is opened, it counts as committed up to the end offset in its storage
+ * engine.
  */
 interface CommitRule {
-    /** How far batches have come on this node, in the order in which that happens. */
+    /** The stages that batches pass through on this node, in order. */
     enum Progress {
-        /** They have their place, in memory. */
+        /** The batches have offsets and are in memory. */
         SEQUENCED,
-        /** The operating system has them. */
+        /** The batches have been written to the operating system. */
         FLUSHED,
-        /** The device has them. */
+        /** The batches have been forced to the storage device. */
         FORCED
     }
 
     /**
-     * Told of all progress, under the lock of {@link LogStatus}: memory only.
+     * Called whenever batches reach a stage. Runs under the lock of {@link LogStatus} and must not
+     * do I/O.
      *
-     * @param end everything below has come that far
-     * @param asked what the topic asks for
-     * @return whether all of that is committed by this; if it is so later, {@link
-     *     LogRounds#committed} is told then
+     * @param end all offsets below this one have reached the stage
+     * @param asked the durability level of the topic
+     * @return true if those offsets are committed now; a rule that commits them later calls {@link
+     *     LogRounds#committed} at that time
      */
     boolean commits(PartitionLog log, long end, Progress progress, Durability asked);
 }

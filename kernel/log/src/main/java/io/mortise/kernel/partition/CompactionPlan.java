@@ -10,15 +10,18 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * What a compaction would take on. Pure.
+ * The range that one compaction covers. Computing a plan does no I/O.
  *
- * @param dirtyFrom keys of what lies from here on are taken in
- * @param end where it ends
- * @param dirtyRatio share of what was appended since the last one
+ * @param dirtyFrom the first offset that has not been compacted; keys are collected from here
+ * @param end the offset at which the compaction ends (exclusive)
+ * @param dirtyRatio the fraction of the bytes below {@code end} that were appended since the last
+ *     compaction
  */
 record CompactionPlan(long dirtyFrom, long end, double dirtyRatio) {
     /**
-     * @param stableEnd no record at or past it may be touched
+     * Plans the next compaction of a log.
+     *
+     * @param stableEnd records at or above this offset must not be compacted
      */
     static CompactionPlan of(
             List<LogExtent> extents,
@@ -39,7 +42,10 @@ record CompactionPlan(long dirtyFrom, long end, double dirtyRatio) {
         return new CompactionPlan(point.end(), end, ratio);
     }
 
-    /** What of it ends at or before {@code offset}; null if nothing does. */
+    /**
+     * Returns this plan limited to offsets below {@code offset}, or null if the limit excludes the
+     * whole dirty range.
+     */
     @Nullable CompactionPlan upTo(long offset) {
         if (offset >= end) {
             return this;
@@ -48,8 +54,9 @@ record CompactionPlan(long dirtyFrom, long end, double dirtyRatio) {
     }
 
     /**
-     * As in Kafka, an extent is left alone while it holds a record that is too young. One with a
-     * timestamp that cannot be right is as old as what follows.
+     * Returns the end offset that the minimum compaction lag allows. As in Kafka, an extent is
+     * skipped while it contains a record younger than the lag. An extent whose timestamp is too far
+     * in the future is treated as being as old as the next extent.
      */
     private static long oldEnough(
             List<LogExtent> extents,

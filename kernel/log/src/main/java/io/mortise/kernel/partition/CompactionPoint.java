@@ -6,17 +6,18 @@ package io.mortise.kernel.partition;
 import java.nio.ByteBuffer;
 
 /**
- * How far a log is compacted.
+ * The progress of a log's compaction.
  *
- * @param start where the log started then
- * @param end everything below holds each key once
- * @param bytes that were left of it
- * @param lastHorizonMillis when all tombstones and markers in it may go; -1 if there are none
+ * @param start the log start offset at the time of the compaction
+ * @param end the end of the compacted range, in which each key occurs once
+ * @param bytes the size of the compacted range
+ * @param lastHorizonMillis the time at which all tombstones and markers in the range can be
+ *     removed, or -1 if there are none
  */
 record CompactionPoint(long start, long end, long bytes, long lastHorizonMillis) {
     private static final int ENCODED_BYTES = 4 * Long.BYTES;
 
-    /** Nothing of a log that starts here is compacted. */
+    /** Returns the point of a log that starts at {@code start} and has not been compacted. */
     static CompactionPoint none(long start) {
         return new CompactionPoint(start, start, 0, -1);
     }
@@ -35,7 +36,7 @@ record CompactionPoint(long start, long end, long bytes, long lastHorizonMillis)
                 source.getLong(), source.getLong(), source.getLong(), source.getLong());
     }
 
-    /** What is left of it in a log that starts at {@code logStart}. */
+    /** Returns this point adjusted to a log that now starts at {@code logStart}. */
     CompactionPoint after(long logStart) {
         if (logStart <= start) {
             return this;

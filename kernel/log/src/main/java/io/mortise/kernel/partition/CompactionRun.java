@@ -23,21 +23,23 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One compaction of one log, beside its writer and readers: takes in the keys of the dirty part,
- * then walks all before its end and puts what is left in the place of runs of extents, one after
- * the other. Each run is replaced at once or not at all, and what a record gives way to lies behind
- * it, so an end in between loses nothing.
+ * One compaction of one log, which runs concurrently with its writer and readers. It collects the
+ * keys of the dirty range, then filters all batches up to the end of that range and replaces groups
+ * of extents with the remaining batches, oldest first.
+ *
+ * <p>An interrupted compaction loses no data: each replacement is atomic, and a record is removed
+ * only in favor of a later one.
  */
 final class CompactionRun {
     private static final int READ_BYTES = 1 << 20;
 
-    /** Extents that are smaller are replaced together. */
+    /** Extents are replaced together until their remaining batches reach this size. */
     private static final int RUN_BYTES = 4 << 20;
 
-    /** An extent whose rest is larger is replaced in parts. */
+    /** An extent whose remaining batches exceed this size is replaced in parts. */
     private static final int MOST_BYTES = 32 << 20;
 
-    /** Small batches are kept together in buffers of this size. */
+    /** The size of the buffers in which small remaining batches are collected. */
     private static final int BUFFER_BYTES = 256 << 10;
 
     private final PartitionLog log;
@@ -47,7 +49,7 @@ final class CompactionRun {
     private final long nowMillis;
     private final List<LogExtent> extents;
 
-    // What is being gathered.
+    // The state of the replacement that is being collected.
     private final List<ByteBuffer> kept = new ArrayList<>();
     private final Set<Long> emptied = new HashSet<>();
     private long from;
@@ -73,8 +75,10 @@ final class CompactionRun {
     }
 
     /**
-     * @return how far the log is compacted now; less far than planned if there was no room for the
-     *     keys
+     * Runs the compaction.
+     *
+     * @return the new compaction point, which is below the planned end if the keys did not all fit
+     *     in memory
      */
     CompactionPoint compact(CompactionPlan plan, long deleteRetentionMillis) throws IOException {
         long start = log.logStartOffset();
@@ -128,7 +132,8 @@ final class CompactionRun {
         long next = BatchHeader.lastOffset(batches, at) + 1;
         if (base < start) {
             leftBytes += size;
-            return true; // the log starts within it: it stays as it is
+            // The log starts inside this batch, so it is kept unchanged.
+            return true;
         }
         if (full(base)) {
             replace();
@@ -151,7 +156,7 @@ final class CompactionRun {
         return true;
     }
 
-    /** Whether what is gathered is to be replaced before the batch at {@code base}. */
+    /** Returns true if the collected range must be replaced before the batch at {@code base}. */
     private boolean full(long base) {
         boolean crossed = false;
         while (extent < extents.size() && extents.get(extent).endOffset() <= base) {
@@ -190,7 +195,7 @@ final class CompactionRun {
         changed = false;
     }
 
-    /** False if {@code look} ended it. */
+    /** Visits the batches of an offset range. Returns false if {@code look} stopped early. */
     private boolean walk(long begin, long end, Look look) throws IOException {
         long next = begin;
         while (next < end) {

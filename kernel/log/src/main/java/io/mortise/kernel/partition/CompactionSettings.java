@@ -6,13 +6,13 @@ package io.mortise.kernel.partition;
 import io.mortise.spi.broker.Topic;
 
 /**
- * The configs of a compacted topic.
+ * The settings of a compacted topic.
  *
- * @param minDirtyRatio worth it from this share of what was appended since
- * @param minLagMillis records younger than that are left alone
- * @param maxLagMillis records older than that are compacted whatever the ratio
- * @param deleteRetentionMillis how long a tombstone stays once it is the last of its key
- * @param timestampAfterMaxMillis how far timestamps may lie in the future
+ * @param minDirtyRatio the fraction of uncompacted bytes above which a log is compacted
+ * @param minLagMillis records younger than this are not compacted
+ * @param maxLagMillis records older than this are compacted regardless of the dirty ratio
+ * @param deleteRetentionMillis how long a tombstone is kept once it is the latest record of its key
+ * @param timestampAfterMaxMillis how far in the future a valid timestamp may be
  */
 record CompactionSettings(
         double minDirtyRatio,

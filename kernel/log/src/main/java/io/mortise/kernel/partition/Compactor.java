@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Compacts the logs of one host, one after the other, the dirtiest first: so the memory for keys is
- * there once.
+ * Compacts the logs of one {@link LogHost}, dirtiest first. Only one log is compacted at a time, so
+ * only one key map is in memory.
  */
 final class Compactor {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -30,21 +30,26 @@ final class Compactor {
     private volatile boolean closed;
 
     /**
-     * @param logs those that there are, always
+     * Creates a compactor.
+     *
+     * @param logs a live view of the host's logs
      */
     Compactor(PartitionContext context, Collection<PartitionLog> logs) {
         this.context = context;
         this.logs = logs;
     }
 
-    /** Ends before the next log. */
+    /** Stops compacting after the current log. */
     void close() {
         closed = true;
     }
 
-    /** Waits for the log under way; no other is compacted until the hold is closed. Blocks. */
+    /**
+     * Suspends compaction until the returned registration is closed. Blocks until a compaction in
+     * progress has finished.
+     */
     Registration hold() {
-        turn.lock(); // the log under way ends first
+        turn.lock(); // waits for a compaction in progress
         try {
             holds.incrementAndGet();
         } finally {
@@ -58,9 +63,11 @@ final class Compactor {
         };
     }
 
-    /** Compacts until nothing is worth it. Blocks. */
+    /** Compacts logs until none is due. Blocks. */
     void run() {
-        int most = logs.size(); // a log whose keys did not fit comes again in the next round
+        // Bound the work: a log whose keys did not all fit is due again and can wait for the next
+        // run.
+        int most = logs.size();
         var waiting = new HashSet<PartitionLog>();
         boolean more = true;
         for (int i = 0; i < most && more && !closed; i++) {
@@ -78,7 +85,7 @@ final class Compactor {
         if (next == null) {
             return false;
         }
-        LOG.debug("{}: compacting up to {}", next.log().logId(), next.plan().end());
+        LOG.debug("Compacting log {} up to offset {}", next.log().logId(), next.plan().end());
         if (!next.log().compaction().run(next.plan(), context.clock().wallMillis())) {
             waiting.add(next.log());
         }

@@ -6,18 +6,18 @@ package io.mortise.kernel.partition;
 import io.mortise.spi.LogId;
 
 /**
- * Offsets of a log that fail their check.
+ * A range of offsets in a log that failed an integrity check.
  *
- * @param from first of them
- * @param to one past the last; -1 if nothing from {@code from} on can be read
- * @param file of the engine, empty if unknown
+ * @param from the first damaged offset
+ * @param to the offset after the range, or -1 if nothing from {@code from} onwards can be read
+ * @param file the storage engine's file that contains the damage, or an empty string if unknown
  */
 public record DamagedRange(LogId log, long from, long to, String file) {
     @Override
     public String toString() {
         String where = file.isEmpty() ? "" : " (file " + file + ")";
         return to < 0
-                ? "from offset " + from + " on it is damaged and refused" + where
+                ? "all offsets from " + from + " onwards are damaged and cannot be read" + where
                 : "offsets " + from + " to " + (to - 1) + " are damaged and refused" + where;
     }
 }

@@ -19,8 +19,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * What readers of logs found damaged: refused as long as it is there, and said once. Who reads a
- * log for what it adds up to goes on behind it. Any thread.
+ * Tracks the damaged offset ranges that readers have found. Each range is logged once and is
+ * reported for as long as it is part of the log. Readers that rebuild state from a log use this
+ * class to skip a range. Thread-safe.
  */
 final class DamagedRanges {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedRanges.class);
@@ -36,9 +37,9 @@ final class DamagedRanges {
     }
 
     /**
-     * A read of {@code offset} was refused.
+     * Records that a read at {@code offset} failed because of damage.
      *
-     * @return where to go on, or -1 if nothing of the log can be read from there on
+     * @return the next readable offset, or -1 if the rest of the log cannot be read
      */
     long found(LogId id, String label, long offset, CorruptLogException corrupt) {
         long from = corrupt.offset() < 0 ? offset : Math.min(offset, corrupt.offset());
@@ -47,9 +48,9 @@ final class DamagedRanges {
         if (of(id).putIfAbsent(from, range) == null) {
             found.add(1);
             LOG.error(
-                    "{}: {}; what lies on both sides is served. Restore the range from a backup or"
-                            + " another copy, or move the log's start past it, and check the disk:"
-                            + " {}",
+                    "{}: {}; undamaged offsets remain readable. Check the disk, and restore the"
+                        + " range from a backup or another copy, or advance the log start offset"
+                        + " past it. Cause: {}",
                     label,
                     range,
                     corrupt.getMessage());
@@ -61,7 +62,9 @@ final class DamagedRanges {
         return ranges.computeIfAbsent(id, i -> new ConcurrentSkipListMap<>());
     }
 
-    /** Where to go on after a read of {@code offset} was refused; -1 if that is not known. */
+    /**
+     * Returns the offset after the damaged range that contains {@code offset}, or -1 if unknown.
+     */
     long after(LogId id, long offset) {
         for (DamagedRange range : of(id).values()) {
             if (range.from() <= offset && offset < range.to()) {
@@ -71,12 +74,12 @@ final class DamagedRanges {
         return -1;
     }
 
-    /** The log is gone, or is another. */
+    /** Discards the ranges of a log that was deleted or replaced. */
     void forget(LogId id) {
         ranges.remove(id);
     }
 
-    /** What lies below {@code start} is gone, or at and past {@code end}. */
+    /** Discards the ranges that end by {@code start} or begin at or after {@code end}. */
     void keep(LogId id, long start, long end) {
         ConcurrentMap<Long, DamagedRange> known = ranges.get(id);
         if (known != null) {
@@ -89,7 +92,7 @@ final class DamagedRanges {
         return List.copyOf(ranges.keySet());
     }
 
-    /** All that is known, in order. */
+    /** Returns all known ranges, ordered by log and offset. */
     List<DamagedRange> all() {
         var all = new TreeMap<String, List<DamagedRange>>();
         ranges.forEach((id, known) -> all.put(id.toString(), List.copyOf(known.values())));

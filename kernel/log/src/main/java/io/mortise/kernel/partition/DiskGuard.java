@@ -57,7 +57,7 @@ final class DiskGuard {
         return full;
     }
 
-    /** Tells a client that the disk is full, without naming the directory. */
+    /** Returns the message for clients about a full disk, which does not name the directory. */
     String fullMessage() {
         return "the disk is full. " + REMEDY;
     }
@@ -115,14 +115,16 @@ final class DiskGuard {
         full = fullNow;
         if (fullNow) {
             LOG.error(
-                    "The disk of {} is full, so topics of storage-{} refuse publishers (its setting"
-                            + " reserveBytes). {}",
+                    "The disk of {} is full, so topics of storage-{} refuse new messages (see its"
+                            + " setting reserveBytes). {}",
                     directory,
                     engineName,
                     REMEDY);
             scheduler.schedule(this::recheck, RECHECK_NANOS);
         } else {
-            LOG.info("The disk of {} has room again, and publishers are accepted", directory);
+            LOG.info(
+                    "The disk of {} has free space again, and new messages are accepted",
+                    directory);
         }
     }
 

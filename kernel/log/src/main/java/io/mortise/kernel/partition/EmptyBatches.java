@@ -7,7 +7,7 @@ import io.mortise.spi.broker.FetchedBatches;
 
 import java.util.List;
 
-/** Nothing to read yet at an offset. */
+/** The result of a read at an offset where no batch is visible yet. */
 record EmptyBatches(long baseOffset) implements FetchedBatches {
     @Override
     public long nextOffset() {
@@ -26,6 +26,6 @@ record EmptyBatches(long baseOffset) implements FetchedBatches {
 
     @Override
     public void close() {
-        // Holds nothing.
+        // There are no resources to release.
     }
 }

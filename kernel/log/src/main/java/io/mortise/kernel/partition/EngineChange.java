@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes the log of one partition from one storage engine to another, while it leads. As {@link
- * LogControl} for threads, and under its lock.
+ * Moves a partition from one storage engine to another while it remains the leader. Follows the
+ * threading rules of {@link LogControl} and runs under its lock.
  */
 final class EngineChange {
     private static final Logger LOG = LoggerFactory.getLogger(EngineChange.class);
@@ -27,7 +27,7 @@ final class EngineChange {
     private final Generations generations;
     private final LogLeadership leadership;
 
-    /** Guarded by the control's lock. */
+    /** Guarded by the lock of {@link LogControl}. */
     private @Nullable CompletableFuture<Void> underWay;
 
     EngineChange(PartitionLog log, PartitionContext context, LogControl control) {
@@ -39,20 +39,21 @@ final class EngineChange {
     }
 
     /**
-     * Completes when the partition has gone to another engine, or stays; null if it does not go.
+     * Returns a future that completes when the current move succeeds or is abandoned, or null if no
+     * move is in progress.
      */
     @Nullable CompletableFuture<Void> underWay() {
         return underWay;
     }
 
     /**
-     * Takes the log to another engine: what is sequenced meanwhile waits in the ring, and what the
-     * engine before has is forced.
+     * Starts the move. New appends are held in the ring until it ends, and the old engine's data is
+     * forced to disk if that engine supports it.
      */
     void begin(GenerationChain open) {
         EngineWriter from = leadership.holdBack();
         if (from == null) {
-            return; // it is being closed, or opened again
+            return; // the log is being closed or reopened
         }
         underWay = new CompletableFuture<>();
         try {
@@ -70,11 +71,11 @@ final class EngineChange {
         try {
             PartitionSettings settings = PartitionSettings.of(log.topic());
             if (!leadership.isLeading()) {
-                goOnWith(open); // it is being closed, or will be opened again
+                goOnWith(open); // the log is being closed or will be reopened
                 return;
             }
             if (!open.equals(control.storage())) {
-                settle(); // it was opened again
+                settle(); // the log has been reopened in the meantime
                 control.follow();
                 return;
             }
@@ -95,8 +96,9 @@ final class EngineChange {
     }
 
     /**
-     * Nothing may be told that it is as safe as the topic asks where it is not; the topic may have
-     * asked for another level meanwhile.
+     * Resumes writing to the current engine, but only if it supports the topic's durability level,
+     * which may have changed during the move. Otherwise appends would be acknowledged with a
+     * durability that they do not have.
      */
     private void goOnWith(GenerationChain open) {
         PartitionSettings settings = PartitionSettings.of(log.topic());
@@ -108,16 +110,24 @@ final class EngineChange {
     }
 
     /**
-     * Takes the engine back from its strongest level, at which a round that nobody forces would
-     * never end; false if the log is opened anew instead.
+     * Resets the engine from its strongest durability level to the topic's level. At the stronger
+     * level, a round that is never forced would never complete. Returns false if the reset failed
+     * and the log is reopened instead.
      */
     private boolean follows(GenerationChain open, PartitionSettings settings) {
         try {
             open.configure(settings.logConfig(settings.durability(), 0));
             return true;
         } catch (IOException | RuntimeException e) {
-            log.rounds().failed(open, new IOException("it keeps another level", e));
-            return !leadership.isLeading(); // it is being closed: what waits is written first
+            log.rounds()
+                    .failed(
+                            open,
+                            new IOException(
+                                    "the storage engine cannot be reset to the topic's durability"
+                                            + " level",
+                                    e));
+            // If the log is being closed, its pending appends must still be written.
+            return !leadership.isLeading();
         }
     }
 
@@ -133,15 +143,25 @@ final class EngineChange {
         }
     }
 
-    /** The engine before goes on, if that is safe, until the next try. */
+    /**
+     * Handles a failed move. The partition continues on the old engine until the next attempt if
+     * that is safe, and is reopened otherwise.
+     */
     private void stay(GenerationChain open, Exception cause) {
-        LOG.error("{}: does not go to another storage engine yet", log, cause);
+        LOG.error("Cannot move {} to its new storage engine; the move will be retried", log, cause);
         if (generations.known()) {
             goOnWith(open);
             context.scheduler().schedule(control::followLater, control.longestDelayNanos());
         } else {
-            settle(); // what waits must not go where a restart may not look for it
-            log.rounds().failed(open, new IOException("its generations are not known", cause));
+            // Do not write the held appends to a log in which a restart might not find them.
+            settle();
+            log.rounds()
+                    .failed(
+                            open,
+                            new IOException(
+                                    "the contents of the partition's generation file are unknown"
+                                            + " after a failure",
+                                    cause));
         }
     }
 }

@@ -8,12 +8,12 @@ import io.mortise.spi.storage.StorageProblem;
 import java.util.List;
 
 /**
- * What an engine found when it read everything back.
+ * The result of a storage engine's integrity check of all its data.
  *
- * @param logs that it keeps
- * @param bytes of their batches
- * @param problems none: all that was checked is as it was written
- * @param unchecked directories that could not be read
+ * @param logs the number of logs that the engine stores
+ * @param bytes the total size of their batches
+ * @param problems the problems found; empty if all checked data is intact
+ * @param unchecked the directories that could not be read
  */
 public record EngineCheck(int logs, long bytes, List<Found> problems, List<Unchecked> unchecked) {
     public EngineCheck {
@@ -22,17 +22,17 @@ public record EngineCheck(int logs, long bytes, List<Found> problems, List<Unche
     }
 
     /**
-     * What is wrong, and where.
+     * A problem found in one directory.
      *
-     * @param directory its name
+     * @param directory the name of the directory
      */
     public record Found(String directory, StorageProblem problem) {}
 
     /**
      * A directory that could not be read.
      *
-     * @param directory its name
-     * @param why in a sentence
+     * @param directory the name of the directory
+     * @param why the reason, as a sentence
      */
     public record Unchecked(String directory, String why) {}
 }

@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Has engines check what they keep. Any thread; blocks. */
+/** Runs the integrity checks of storage engines. Thread-safe; the checks block. */
 final class EngineChecks {
     private static final Logger LOG = LoggerFactory.getLogger(EngineChecks.class);
 
@@ -30,11 +30,11 @@ final class EngineChecks {
     }
 
     /**
-     * Has an engine read back and check everything that it keeps, in one directory after the other.
-     * Blocks as long as that takes.
+     * Makes an engine read and verify all its data, one directory at a time. Blocks until the check
+     * is complete.
      *
-     * @param kept the partitions whose logs it keeps
-     * @throws RefusedException the engine is not here, cannot check, or nothing could be read
+     * @param kept the partitions that the engine stores
+     * @throws RefusedException if the engine is not running or does not support checks
      */
     EngineCheck check(String engine, List<PartitionLog> kept) {
         HostedEngine primary = engines.primary(engine);
@@ -43,7 +43,8 @@ final class EngineChecks {
         }
         if (!(primary.engine() instanceof CheckableStorage)) {
             throw new RefusedException(
-                    Reason.UNSUPPORTED, "Storage engine " + engine + " has nothing to check");
+                    Reason.UNSUPPORTED,
+                    "Storage engine " + engine + " does not support integrity checks");
         }
         long bytes = kept.stream().mapToLong(log -> log.sizeInBytes(engine)).sum();
         List<EngineCheck.Found> problems = new ArrayList<>();
@@ -71,14 +72,18 @@ final class EngineChecks {
                         .check()
                         .forEach(it -> problems.add(new EngineCheck.Found(directory.name(), it)));
             } catch (IOException e) {
-                LOG.error("Storage engine {} in {} cannot be checked", engine, directory, e);
+                LOG.error(
+                        "Cannot check the data of storage engine {} in directory {}",
+                        engine,
+                        directory,
+                        e);
                 unchecked.add(new EngineCheck.Unchecked(directory.name(), PlainFailure.text(e)));
                 context.directories().suspect(directory);
             }
         }
     }
 
-    /** The engines that are here and can check what they keep. */
+    /** Returns the names of the running engines that support integrity checks. */
     List<String> checkable() {
         return engines.primaries().stream()
                 .filter(it -> it.engine() instanceof CheckableStorage)

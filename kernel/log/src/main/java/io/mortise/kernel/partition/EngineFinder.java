@@ -8,17 +8,21 @@ import io.mortise.spi.LogId;
 import java.io.IOException;
 import java.util.List;
 
-/** The storage engines that run here. Any thread; may block. */
+/** Gives partitions access to the storage engines of this node. Thread-safe; may block. */
 interface EngineFinder {
     /**
-     * The instance of an engine that keeps logs of a partition.
+     * Returns the instance of the named engine for the directory that stores a partition.
      *
-     * @param of what the partition consists of
-     * @throws io.mortise.spi.RefusedException it does not run, or not over that directory
-     * @throws IOException which directory keeps the partition cannot be told
+     * @param of the generations of the partition
+     * @throws io.mortise.spi.RefusedException if the engine is not running, or not in that
+     *     directory
+     * @throws IOException if the partition's directory cannot be determined
      */
     HostedEngine find(PartitionLog log, List<Generation> of, String name) throws IOException;
 
-    /** Deletes one closed log of a partition that goes; if it is out of reach, later. */
+    /**
+     * Deletes one closed log of a deleted partition. The deletion is deferred if the engine or
+     * directory is unavailable.
+     */
     void delete(PartitionLog log, LogId logId, String name);
 }

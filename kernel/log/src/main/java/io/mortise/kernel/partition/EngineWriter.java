@@ -26,16 +26,21 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Writes what was sequenced to one engine, in rounds: gathers from all partitions, appends, flushes
- * once, forces once if a partition of the round asks for DISK, and tells those who wait. {@link
- * #run} is for the one thread it has; a simulation calls {@link #runOnce} instead.
+ * Writes sequenced batches to one storage engine in rounds. A round collects the new batches of all
+ * partitions, appends them, flushes once, forces once if any of these partitions has durability
+ * {@code DISK}, and schedules the append callbacks.
+ *
+ * <p>One dedicated thread calls {@link #run}. A simulation calls {@link #runOnce} instead.
  */
 public final class EngineWriter implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(EngineWriter.class);
 
     private static final long REST_NANOS = 1_000_000;
 
-    /** A rest may be so many times as long, which the latency of messages hardly shows then. */
+    /**
+     * The maximum batching delay as a multiple of {@link #REST_NANOS}. It is small enough to have
+     * little effect on message latency.
+     */
     private static final int MOST_RESTS = 4;
 
     private final String engineName;
@@ -48,14 +53,14 @@ public final class EngineWriter implements Runnable {
     private final long unwrittenBound;
     private final AtomicLong unwrittenBytes = new AtomicLong();
 
-    /** A stack linked through {@link LogRounds#nextDirty}. */
+    /** The partitions with unwritten batches, as a stack linked by {@link LogRounds#nextDirty}. */
     private final AtomicReference<@Nullable LogRounds> dirty = new AtomicReference<>();
 
     private final ConcurrentLinkedQueue<Detachment> detachments = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Thread asleep;
     private volatile boolean stopped;
 
-    // The writer thread's own.
+    // The following fields are used only by the writer thread.
     private final List<WriteRun> runs = new ArrayList<>();
     private int runCount;
     private final BatchingDelay rest;
@@ -118,12 +123,15 @@ public final class EngineWriter implements Runnable {
                         directory.name());
     }
 
-    /** The name that topics choose the engine by. */
+    /** Returns the engine name that topics use in their configuration. */
     public String engineName() {
         return engineName;
     }
 
-    /** For its thread: the engine's name, with the directory's number behind it from 1 on. */
+    /**
+     * Returns the name for the writer thread: the engine name, followed by the directory number
+     * unless this is the data directory.
+     */
     public String name() {
         return directory.isPrimary() ? engineName : engineName + "-" + directory.number();
     }
@@ -132,19 +140,25 @@ public final class EngineWriter implements Runnable {
         return disk;
     }
 
-    /** Whether one more append of {@code bytes} is within the bound; one alone always is. */
+    /**
+     * Returns true if an append of {@code bytes} stays within the limit on unwritten bytes. An
+     * append of any size is admitted when nothing is unwritten.
+     */
     boolean admits(int bytes) {
         long now = unwrittenBytes.get();
         return now == 0 || now + bytes <= unwrittenBound;
     }
 
-    /** Counts bytes that were sequenced or, negative, written or given up. */
+    /** Adjusts the unwritten bytes: positive when sequenced, negative when written or discarded. */
     void addUnwritten(long bytes) {
         unwrittenBytes.addAndGet(bytes);
         memory.addUnwritten(bytes);
     }
 
-    /** {@code log}, which is not queued yet, has something to write. Under its lock. */
+    /**
+     * Queues a partition for the next round. The partition must not be queued already, and the
+     * caller must hold its lock.
+     */
     void enqueue(LogRounds log) {
         LogRounds top;
         do {
@@ -153,25 +167,28 @@ public final class EngineWriter implements Runnable {
         } while (!dirty.compareAndSet(top, log));
     }
 
-    /** Wakes the thread if it sleeps. */
+    /** Wakes the writer thread if it is parked. */
     void wake() {
         Thread thread = asleep;
         if (thread != null) {
-            asleep = null; // one signal is enough
+            asleep = null; // avoids repeated unpark calls
             LockSupport.unpark(thread);
         }
     }
 
-    /** Completes when no round holds {@code log}, and none will until it is enqueued again. */
+    /**
+     * Returns a future that completes when no round uses {@code log}. No later round uses it until
+     * it is enqueued again.
+     */
     CompletableFuture<Void> detach(LogRounds log) {
         return detach(log, false);
     }
 
     /**
-     * As {@link #detach(LogRounds)}.
+     * Like {@link #detach(LogRounds)}, but can force the engine first.
      *
-     * @param forces whether all that the engine has is forced before; if that fails, {@code log}
-     *     failed
+     * @param forces true to force all of the engine's data before the future completes; if that
+     *     fails, {@code log} is marked as failed
      */
     CompletableFuture<Void> detach(LogRounds log, boolean forces) {
         var detachment = new Detachment(log, forces, new CompletableFuture<>());
@@ -184,7 +201,7 @@ public final class EngineWriter implements Runnable {
         return detachment.done();
     }
 
-    /** Ends {@link #run} after the round under way. */
+    /** Makes {@link #run} return after the current round. */
     void stop() {
         stopped = true;
         disk.close();
@@ -201,7 +218,10 @@ public final class EngineWriter implements Runnable {
                     rest.run();
                 }
             } catch (RuntimeException | Error e) {
-                LOG.error("The writer of storage engine {} goes on after a defect", name(), e);
+                LOG.error(
+                        "Unexpected error in the writer of storage engine {}; the writer continues",
+                        name(),
+                        e);
             }
         }
         finishDetachments();
@@ -215,15 +235,15 @@ public final class EngineWriter implements Runnable {
         asleep = null;
     }
 
-    /** Whether {@link #runOnce} would find something to do. */
+    /** Returns true if {@link #runOnce} has work to do. */
     public boolean hasWork() {
         return dirty.get() != null || !detachments.isEmpty();
     }
 
     /**
-     * One round. One thread at a time; may block on the disk.
+     * Runs one round. Must be called by one thread at a time, and may block on the disk.
      *
-     * @return whether there was anything to write
+     * @return true if any partition was queued for writing
      */
     public boolean runOnce() {
         records = 0;
@@ -294,11 +314,12 @@ public final class EngineWriter implements Runnable {
             rounds.add(1);
             disk.written(bytes);
         } catch (IOException | RuntimeException | Error e) {
-            fail(e); // whatever an engine throws: what it has of the round is unknown
+            // After any kind of failure, it is unknown how much of the round the engine stored.
+            fail(e);
         }
     }
 
-    /** Returns the bytes of the round. */
+    /** Appends and flushes the round, and returns its size in bytes. */
     private long write() throws IOException {
         long begin = clock.nanoTime();
         for (int i = 0; i < runCount; i++) {
@@ -354,7 +375,8 @@ public final class EngineWriter implements Runnable {
         partitionMetrics.failedRounds.add(1);
         disk.failed(cause);
         LOG.error(
-                "Storage engine {} in {}: a round of {} partitions failed; they reopen",
+                "Storage engine {} in {}: a write to {} partitions failed; they reopen and refuse"
+                        + " appends until they have recovered",
                 engineName,
                 directory,
                 runCount,
@@ -375,7 +397,7 @@ public final class EngineWriter implements Runnable {
                 }
                 next.done().complete(null);
             } else {
-                detachments.add(next); // another round holds it
+                detachments.add(next); // the log is queued for another round
             }
         }
     }
@@ -385,7 +407,11 @@ public final class EngineWriter implements Runnable {
             engine.flush();
             engine.force();
         } catch (IOException | RuntimeException | Error e) {
-            LOG.error("Storage engine {}: a log cannot be forced to its end", engineName, e);
+            LOG.error(
+                    "Storage engine {} cannot force a log to disk before an engine change; the log"
+                            + " will be reopened",
+                    engineName,
+                    e);
             log.failed(e, touched);
             tell();
         }

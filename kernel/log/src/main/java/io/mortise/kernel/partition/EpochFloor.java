@@ -13,16 +13,20 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Leader epochs never go back, even if nothing that was written under one survived: clients take an
- * epoch older than one they have seen for stale, and would for ever. One file remembers the highest
- * epoch that this node has led any partition under, so that a start costs one write, not one per
- * partition: magic {@code MPEF}, one int. Nothing else knows that epoch, so the file is kept twice,
- * and no partition is led under an epoch before both have it. Any thread; may block.
+ * Ensures that leader epochs never decrease, even if no data written under an epoch survived.
+ * Clients permanently treat an epoch below one that they have seen as stale.
  *
- * <p>If one is damaged and the other is no help, nothing is led until an operator decides. Going on
- * from the epochs in the logs would be wrong, since a partition may have led under later ones and
- * kept nothing of them, and nobody knows how far ahead a jump is enough. Epochs have gaps, which
- * Kafka allows. A node that has lost both files may begin below what clients saw.
+ * <p>A single file (magic {@code MPEF}, one int) stores the highest epoch under which this node has
+ * led any partition, so a start costs one write instead of one per partition. This leaves gaps
+ * between epochs, which Kafka allows. The value cannot be recovered from anywhere else, so there
+ * are two copies of the file, and both are written before an epoch is used.
+ *
+ * <p>If one copy is damaged and the other is damaged or missing, no partition becomes leader until
+ * an operator intervenes. Continuing from the epochs in the logs would be wrong: a partition may
+ * have led under later epochs without keeping any data from them, and no increment is known to be
+ * large enough. A node that has lost both files may start below the epochs that clients have seen.
+ *
+ * <p>Thread-safe; may block.
  */
 public final class EpochFloor {
     private static final Logger LOG = LoggerFactory.getLogger(EpochFloor.class);
@@ -37,7 +41,9 @@ public final class EpochFloor {
     private boolean refused;
 
     /**
-     * @param files of the partitions' states
+     * Creates an instance that reads its files on first use.
+     *
+     * @param files the partition state folder
      */
     public EpochFloor(FileLayer files) {
         this.file = new SmallFile(files, "", "epoch", MAGIC, VERSION);
@@ -45,9 +51,11 @@ public final class EpochFloor {
     }
 
     /**
-     * An epoch of at least {@code least} that no earlier process has used; durable.
+     * Returns an epoch of at least {@code least} that no earlier process has used. The epoch is
+     * durably recorded when this method returns.
      *
-     * @throws IOException the files are damaged, of a newer version, or cannot be read or written
+     * @throws IOException if the files are damaged, have a newer version, or cannot be read or
+     *     written
      */
     public synchronized int reach(int least) throws IOException {
         if (floor < 0) {
@@ -70,8 +78,8 @@ public final class EpochFloor {
         }
         if (damaged) {
             LOG.warn(
-                    "Of {} and {}, which say the same, one is damaged; the other is believed, and"
-                            + " both are written anew",
+                    "One of the leader epoch files {} and {} is damaged; using the intact copy and"
+                            + " rewriting both",
                     file.path(),
                     copy.path());
         }
@@ -83,18 +91,21 @@ public final class EpochFloor {
         return stored == null || stored.remaining() != Integer.BYTES ? -1 : stored.getInt();
     }
 
-    /** Epochs in the logs are no floor: a partition may have led under later ones and kept none. */
+    /**
+     * Returns the error for lost epoch files, and logs it once. The epochs in the logs are not a
+     * safe substitute, because a partition may have led under later epochs without keeping data.
+     */
     private IOException lost() {
         String message =
                 file.path()
                         + " and "
                         + copy.path()
-                        + " (below partitions/ of the data directory) are damaged or absent, so"
-                        + " it is not known which leader epochs clients have seen, and no"
-                        + " partition is led. Restore one of the two from a backup that is not"
-                        + " older than the last start. If there is none, stop this broker, stop"
-                        + " every Kafka client, delete both files and start again: epochs then go"
-                        + " on from those in the logs, and no message is lost";
+                        + " (below partitions/ of the data directory) are damaged or missing, so"
+                        + " the leader epochs that clients have seen are unknown and no partition"
+                        + " can become leader. Restore one of the two from a backup taken since the"
+                        + " last start. If there is none, stop this broker and every Kafka client,"
+                        + " delete both files and start again: epochs then continue from those in"
+                        + " the logs, and no message is lost";
         if (!refused) {
             refused = true;
             LOG.error(message);
@@ -103,7 +114,8 @@ public final class EpochFloor {
     }
 
     /**
-     * One after the other: a crash leaves one of them whole, and nobody led under the new epoch.
+     * Writes the two copies one after the other. A crash in between leaves at least one intact, and
+     * the new epoch has not been used at that point.
      */
     private void write(int epoch) throws IOException {
         byte[] body = ByteBuffer.allocate(Integer.BYTES).putInt(epoch).array();

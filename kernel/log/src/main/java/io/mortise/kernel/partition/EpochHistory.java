@@ -8,7 +8,7 @@ import io.mortise.spi.broker.Partition.EpochEnd;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Which leader epoch began at which offset (KIP-101). Guarded by the partition's lock. */
+/** The start offset of each leader epoch (KIP-101). Guarded by the partition's lock. */
 final class EpochHistory {
     private static final EpochEnd UNKNOWN = new EpochEnd(-1, -1);
 
@@ -16,18 +16,18 @@ final class EpochHistory {
     private long[] starts = new long[2];
     private int count;
 
-    /** The newest epoch; -1 if there is none. */
+    /** Returns the latest epoch, or -1 if there is none. */
     int latest() {
         return count == 0 ? -1 : epochs[count - 1];
     }
 
-    /** Batches from {@code startOffset} on are of {@code epoch}; nothing if that is known. */
+    /** Records that {@code epoch} starts at {@code startOffset}, unless it is not a new epoch. */
     void begin(int epoch, long startOffset) {
         if (epoch <= latest()) {
             return;
         }
         while (count > 0 && starts[count - 1] >= startOffset) {
-            count--; // that epoch wrote nothing
+            count--; // drop an epoch in which nothing was written
         }
         if (count == epochs.length) {
             epochs = Arrays.copyOf(epochs, count * 2);
@@ -38,7 +38,7 @@ final class EpochHistory {
         count++;
     }
 
-    /** The largest epoch not above {@code epoch} and where it ended, as Kafka answers it. */
+    /** Returns the largest epoch not above {@code epoch} and its end offset, as Kafka does. */
     EpochEnd endOf(int epoch, long logEndOffset) {
         if (count == 0 || epoch < 0 || epoch > latest()) {
             return UNKNOWN;
@@ -51,7 +51,7 @@ final class EpochHistory {
         return new EpochEnd(at < 0 ? epoch : epochs[at], end);
     }
 
-    /** Forgets epochs that ended below {@code startOffset}. */
+    /** Removes the epochs that end at or below {@code startOffset}. */
     void advanceStart(long startOffset) {
         int gone = 0;
         while (gone + 1 < count && starts[gone + 1] <= startOffset) {

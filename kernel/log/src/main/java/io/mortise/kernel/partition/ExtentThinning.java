@@ -18,7 +18,7 @@ import java.util.List;
 final class ExtentThinning {
     private static final int READ_BYTES = 1 << 20;
 
-    /** The batches that stay are collected on the heap. */
+    /** The maximum size of the kept batches, which are collected on the heap. */
     private static final long MAX_KEPT_BYTES = 16 << 20;
 
     private final long start;
@@ -44,7 +44,7 @@ final class ExtentThinning {
         }
     }
 
-    /** Returns false if too much would stay. */
+    /** Scans the range. Returns false if the kept batches would exceed {@link #MAX_KEPT_BYTES}. */
     private boolean scan(LogStorage storage, long end) throws IOException {
         long next = start;
         while (next < end && keptBytes <= MAX_KEPT_BYTES) {
@@ -62,7 +62,8 @@ final class ExtentThinning {
         for (int at = batches.position();
                 at < batches.limit();
                 at += BatchHeader.sizeInBytes(batches, at)) {
-            if (BatchHeader.baseOffset(batches, at) >= start) { // the log may start inside one
+            // Skip a batch that begins below the log start offset.
+            if (BatchHeader.baseOffset(batches, at) >= start) {
                 judge(batches.slice(at, BatchHeader.sizeInBytes(batches, at)));
             }
         }

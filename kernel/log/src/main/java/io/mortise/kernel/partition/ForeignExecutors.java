@@ -6,11 +6,14 @@ package io.mortise.kernel.partition;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Hands tasks to executors of others, which may have ended. */
+/** Submits tasks to executors that belong to other components and may have been shut down. */
 final class ForeignExecutors {
     private ForeignExecutors() {}
 
-    /** False if {@code executor} has ended, and with it whoever would have been told. */
+    /**
+     * Submits a task. Returns false if the executor has been shut down, in which case the task's
+     * recipient no longer exists either.
+     */
     static boolean on(Executor executor, Runnable task) {
         try {
             executor.execute(task);

@@ -4,10 +4,10 @@
 package io.mortise.kernel.partition;
 
 /**
- * A log that a partition consists of.
+ * One of the logs that make up a partition. Each change of storage engine starts a new generation.
  *
- * @param number counts the changes of engine
- * @param engine that keeps it
- * @param startOffset where it was begun
+ * @param number the number of engine changes of the topic before this generation
+ * @param engine the name of the storage engine that stores the log
+ * @param startOffset the offset at which the log was created
  */
 record Generation(int number, String engine, long startOffset) {}

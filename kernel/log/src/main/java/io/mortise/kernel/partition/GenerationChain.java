@@ -21,17 +21,20 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The logs of a partition as one, chained by offset: each ends where the next begins, or before
- * where its engine lost what it had not promised to keep. Only the last is appended to. As {@link
- * LogStorage} for threads; the chain itself is changed under the lock of {@link LogControl}.
+ * Presents the generations of a partition as a single log. Each generation ends where the next
+ * begins, or earlier if its engine lost data that was not guaranteed to be durable. Only the last
+ * generation receives appends.
+ *
+ * <p>Follows the threading rules of {@link LogStorage}. Generations are added and removed under the
+ * lock of {@link LogControl}.
  */
 final class GenerationChain implements LogStorage, ImmediateReads {
-    /** An open log. */
+    /** A generation with its engine and its open log. */
     record Link(Generation generation, HostedEngine engine, LogStorage log) {}
 
     private final LogId id;
 
-    /** Oldest first; never changed in place. */
+    /** The generations, oldest first. Copied on write. */
     private volatile Link[] links;
 
     GenerationChain(LogId id, List<Link> links) {
@@ -48,14 +51,14 @@ final class GenerationChain implements LogStorage, ImmediateReads {
         return List.of(links);
     }
 
-    /** Appends go there from now on; it begins at this one's end. */
+    /** Adds a generation that starts at the current end offset and receives all further appends. */
     void add(Link next) {
         Link[] longer = Arrays.copyOf(links, links.length + 1);
         longer[links.length] = next;
         links = longer;
     }
 
-    /** The generations before the last that end at or before {@code offset}, or are empty. */
+    /** Returns the generations, except the last, that are empty or end by {@code offset}. */
     List<Link> endingBy(long offset) {
         List<Link> ending = new ArrayList<>();
         for (int i = 0; i + 1 < links.length; i++) {
@@ -67,7 +70,7 @@ final class GenerationChain implements LogStorage, ImmediateReads {
         return ending;
     }
 
-    /** The generations that begin past {@code offset}, newest first. */
+    /** Returns the generations that begin after {@code offset}, newest first. */
     List<Link> beginningAfter(long offset) {
         List<Link> later = new ArrayList<>();
         for (int i = links.length - 1; i > 0 && links[i].generation.startOffset() > offset; i--) {
@@ -103,7 +106,7 @@ final class GenerationChain implements LogStorage, ImmediateReads {
     private LogSlice read(Link[] now, long offset, long limit, int maxBytes) throws IOException {
         if (offset < start(now)) {
             throw new OffsetOutOfRangeException(
-                    id + ": offset " + offset + " is below the start " + start(now));
+                    id + ": offset " + offset + " is below the log start offset " + start(now));
         }
         int last = now.length - 1;
         for (int i = 0; i < last; i++) {
@@ -115,7 +118,7 @@ final class GenerationChain implements LogStorage, ImmediateReads {
                 if (slice.sizeInBytes() > 0) {
                     return slice;
                 }
-                slice.close(); // nothing but a gap is left of it
+                slice.close(); // the rest of this generation is an offset gap
             }
         }
         LogStorage log = now[last].log;
@@ -177,13 +180,16 @@ final class GenerationChain implements LogStorage, ImmediateReads {
         active().log.configure(config);
     }
 
-    /** Within the last generation. */
+    /** Truncates the last generation, which must contain {@code offset}. */
     @Override
     public void truncate(long offset) throws IOException {
         active().log.truncate(offset);
     }
 
-    /** Of the first generation that is left; those below are removed before. */
+    /**
+     * Advances the start offset of the first generation. The caller must already have removed the
+     * generations that end by {@code offset}.
+     */
     @Override
     public void advanceStart(long offset) throws IOException {
         Link first = links[0];
@@ -193,7 +199,10 @@ final class GenerationChain implements LogStorage, ImmediateReads {
         }
     }
 
-    /** One generation after the other: what a record gives way to lies behind it. */
+    /**
+     * Replaces the range one generation at a time, oldest first. An interruption is safe because a
+     * record is removed only in favor of a later one.
+     */
     @Override
     public void replace(long from, long to, List<ByteBuffer> batches) throws IOException {
         Link[] now = links;
@@ -219,7 +228,7 @@ final class GenerationChain implements LogStorage, ImmediateReads {
         return found;
     }
 
-    /** Of the first batch at or past {@code offset}. */
+    /** Returns the buffer position of the first batch that starts at or after {@code offset}. */
     private static int position(ByteBuffer run, long offset) {
         int at = run.position();
         while (at < run.limit() && BatchHeader.baseOffset(run, at) < offset) {
@@ -251,7 +260,7 @@ final class GenerationChain implements LogStorage, ImmediateReads {
         return earlier;
     }
 
-    /** Between two generations. */
+    /** An empty slice for an offset gap between two generations. */
     private record Nothing(long baseOffset, long nextOffset) implements LogSlice {
         @Override
         public int sizeInBytes() {
@@ -265,7 +274,7 @@ final class GenerationChain implements LogStorage, ImmediateReads {
 
         @Override
         public void close() {
-            // nothing is held
+            // There are no resources to release.
         }
     }
 }

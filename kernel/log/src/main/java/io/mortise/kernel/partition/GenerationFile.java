@@ -13,9 +13,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Keeps which logs a partition consists of, in the one of its {@link PartitionFiles} that ends in
- * {@code .generations} and has the magic {@code MPGN}. Absent while there is only the first.
- * Nothing else knows it, so it is kept twice. One thread at a time; may block.
+ * Stores the list of a partition's generations in one of its {@link PartitionFiles}, with the
+ * suffix {@code .generations} and the magic {@code MPGN}. The file does not exist while the
+ * partition has only its first generation. The list cannot be recovered from anywhere else, so
+ * there are two copies. Not thread-safe; the methods may block.
  */
 public final class GenerationFile {
     private static final int MAGIC = 0x4D50474E;
@@ -25,8 +26,10 @@ public final class GenerationFile {
     private final SmallFile copy;
 
     /**
-     * @param files of the partitions' states
-     * @param id of the partition
+     * Creates a handle for the file of one partition.
+     *
+     * @param files the partition state folder
+     * @param id the id of the partition
      */
     public GenerationFile(FileLayer files, LogId id) {
         this.file = PartitionFiles.file(files, id, ".generations", MAGIC, VERSION);
@@ -34,9 +37,9 @@ public final class GenerationFile {
     }
 
     /**
-     * What was written last; null if there is nothing.
+     * Returns the list that was written last, or null if neither copy exists.
      *
-     * @throws IOException both files are damaged, one is of a newer version, or cannot be read
+     * @throws IOException if no copy is intact, or a copy has a newer version or cannot be read
      */
     @Nullable GenerationList read() throws IOException {
         ByteBuffer body = file.read();
@@ -48,21 +51,24 @@ public final class GenerationFile {
                     file.path()
                             + " and "
                             + copy.path()
-                            + " (below partitions/ of the data directory) are damaged, so it is not"
-                            + " known which logs this partition consists of. Restore one of the two"
+                            + " (below partitions/ of the data directory) are damaged, so the logs"
+                            + " that make up this partition are unknown. Restore one of the two"
                             + " from a backup");
         }
         return body == null ? null : GenerationList.decode(body);
     }
 
-    /** The next opening goes by it; durable when this returns. */
+    /** Writes the list that the next opening uses. It is durable when this method returns. */
     void write(GenerationList list) throws IOException {
         byte[] body = list.encode();
         file.write(body);
         copy.write(body);
     }
 
-    /** Says that a partition consists of one log, which is not the topic's first generation. */
+    /**
+     * Records that the partition consists of a single log, which is not the topic's first
+     * generation.
+     */
     public void writeOnly(LogId id, String engine, long startOffset) throws IOException {
         write(GenerationList.of(new Generation(id.generation(), engine, startOffset)));
     }

@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The logs that a partition consists of.
+ * The generations that make up a partition.
  *
- * @param live oldest first, never empty; the last is appended to
- * @param doomed to be deleted: retention is past them
- * @param reserved offsets below may have been given to records that a restart forgets; -1 where the
- *     engine keeps what it has
+ * @param live the generations in use, oldest first and never empty; the last receives appends
+ * @param doomed the generations that are no longer needed and await deletion
+ * @param reserved offsets below this one may have been assigned to records that a restart loses, or
+ *     -1 if the engine is persistent
  */
 record GenerationList(List<Generation> live, List<Generation> doomed, long reserved) {
     GenerationList {
@@ -31,7 +31,7 @@ record GenerationList(List<Generation> live, List<Generation> doomed, long reser
         return live.getLast();
     }
 
-    /** Whether any of them is that engine's. */
+    /** Returns true if any live or doomed generation is stored by {@code engine}. */
     boolean uses(String engine) {
         return all().stream().anyMatch(it -> it.engine().equals(engine));
     }
@@ -42,7 +42,7 @@ record GenerationList(List<Generation> live, List<Generation> doomed, long reser
         return all;
     }
 
-    /** Appends go to {@code next} from now on. */
+    /** Returns a copy in which {@code next} is the new active generation. */
     GenerationList with(Generation next) {
         List<Generation> longer = new ArrayList<>(live);
         longer.add(next);
@@ -51,7 +51,10 @@ record GenerationList(List<Generation> live, List<Generation> doomed, long reser
         return new GenerationList(longer, left, -1);
     }
 
-    /** The active one starts at {@code offset}, since nothing is left of it. */
+    /**
+     * Returns a copy in which the active generation, having lost all its data, starts at {@code
+     * offset}.
+     */
     GenerationList restartedAt(long offset) {
         List<Generation> changed = new ArrayList<>(live);
         Generation last = changed.removeLast();
@@ -63,7 +66,7 @@ record GenerationList(List<Generation> live, List<Generation> doomed, long reser
         return new GenerationList(live, doomed, offset);
     }
 
-    /** {@code gone} are to be deleted. */
+    /** Returns a copy in which the generations in {@code gone} are marked for deletion. */
     GenerationList without(List<Generation> gone) {
         List<Generation> left = new ArrayList<>(live);
         left.removeAll(gone);

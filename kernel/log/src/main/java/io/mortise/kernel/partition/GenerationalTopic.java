@@ -5,19 +5,19 @@ package io.mortise.kernel.partition;
 import io.mortise.spi.broker.Topic;
 
 /**
- * A topic whose storage engine may change: each change begins a generation, which its partitions
- * follow one by one.
+ * A topic whose storage engine can change. Each change starts a new generation, to which the
+ * partitions move independently.
  */
 public interface GenerationalTopic extends Topic {
-    /** The generation that is to be appended to; from 0. */
+    /** Returns the generation that should receive appends. Generations are numbered from 0. */
     int generation();
 
-    /** The generation that a partition began with. */
+    /** Returns the generation in which a partition was created. */
     int firstGeneration(int partition);
 
-    /** The storage engine of a generation, which is at most {@link #generation}. */
+    /** Returns the storage engine of a generation, which must not exceed {@link #generation}. */
     String engineOf(int generation);
 
-    /** Whether somebody chose the config, for this topic or for all of them. */
+    /** Returns true if the setting was configured explicitly, for this topic or for all topics. */
     boolean chosen(String key);
 }

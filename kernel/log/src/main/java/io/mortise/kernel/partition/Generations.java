@@ -22,15 +22,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Opens, begins and deletes the logs that one partition consists of. A log is listed in the
- * partition's {@link GenerationFile} before anything is appended to it, and listed as doomed before
- * it is deleted, so a crash leaves either the chain before or the one after. Under the lock of
- * {@link LogControl}; may block.
+ * Opens, creates and deletes the logs that make up one partition. A log is recorded in the
+ * partition's {@link GenerationFile} before it receives appends, and is marked for deletion there
+ * before it is deleted. A crash therefore leaves either the old or the new chain of logs.
+ *
+ * <p>Unless stated otherwise, the methods run under the lock of {@link LogControl} and may block.
  */
 final class Generations {
     private static final Logger LOG = LoggerFactory.getLogger(Generations.class);
 
-    /** An engine that forgets gives so many offsets before the next are reserved. */
+    /** The number of offsets that are reserved at a time for a non-persistent engine. */
     static final long RESERVED = 1L << 24;
 
     private final PartitionContext context;
@@ -38,7 +39,7 @@ final class Generations {
     private final LogId id;
     private final GenerationFile file;
 
-    /** What the file says; null if that is not known. */
+    /** The contents of the generation file, or null if they are unknown. */
     private volatile @Nullable GenerationList list;
 
     Generations(PartitionLog log, PartitionContext context) {
@@ -48,9 +49,9 @@ final class Generations {
         this.file = new GenerationFile(context.files(), id);
     }
 
-    // What there is.
+    // Queries.
 
-    /** Whether something of the partition may be that engine's. Any thread. */
+    /** Returns true if the partition uses or may use {@code engine}. Thread-safe. */
     boolean mayUse(String engine) {
         GenerationList known = list;
         return known == null
@@ -59,7 +60,7 @@ final class Generations {
                 || PartitionSettings.of(log.topic()).engine().equals(engine);
     }
 
-    /** Whether the partition cannot be read without that engine. Any thread. */
+    /** Returns true if the partition cannot be read without {@code engine}. Thread-safe. */
     boolean needs(String engine) {
         GenerationList known = list;
         return known == null
@@ -67,7 +68,7 @@ final class Generations {
                 : known.live().stream().anyMatch(it -> it.engine().equals(engine));
     }
 
-    /** Whether the file and this agree. */
+    /** Returns true if the list in memory is known to match the file. */
     boolean known() {
         return list != null;
     }
@@ -89,15 +90,16 @@ final class Generations {
     }
 
     private void save(GenerationList changed) throws IOException {
-        list = null; // until it is known which of the two a restart would find
+        // If the write fails, it is unknown which list a restart would find.
+        list = null;
         file.write(changed);
         list = changed;
     }
 
     /**
-     * Finds all engines of the partition.
+     * Verifies that all engines of the partition are available.
      *
-     * @throws RefusedException one is not here
+     * @throws RefusedException if one of them is not running
      */
     void find(PartitionSettings settings) throws IOException {
         for (Generation one : list().live()) {
@@ -110,7 +112,7 @@ final class Generations {
         return context.engines().find(log, list().all(), name);
     }
 
-    /** Where its logs lie. */
+    /** Returns the directories that store the partition's live generations. */
     Set<LogDirectory> directories() throws IOException {
         Set<LogDirectory> found = new LinkedHashSet<>();
         for (Generation one : list().live()) {
@@ -124,14 +126,17 @@ final class Generations {
         return !given.contains(Durability.OS) && !given.contains(Durability.DISK);
     }
 
-    /** Whether offsets that this node gave are known to somebody but the engine. */
+    /**
+     * Returns true if {@code active} is not the partition's first generation. Offsets must then
+     * continue across restarts even if its engine loses all data.
+     */
     private boolean chained(Generation active) {
         return active.number() != PartitionSettings.first(log.topic(), id.partition()).number();
     }
 
     // Opening.
 
-    /** Opens every log that is left. */
+    /** Opens the logs of all remaining generations. */
     GenerationChain open(PartitionSettings settings, int epoch) throws IOException {
         deleteDoomed();
         List<Link> links = new ArrayList<>();
@@ -165,7 +170,9 @@ final class Generations {
     }
 
     private void reportLost(Generation one, boolean expected) {
-        String message = "{}: storage engine {} has nothing left of generation {}, from offset {}";
+        String message =
+                "{}: storage engine {} no longer has generation {}, which began at offset {}; its"
+                        + " records are lost";
         if (expected) {
             LOG.info(message, log, one.engine(), one.number(), one.startOffset());
         } else {
@@ -198,8 +205,8 @@ final class Generations {
     }
 
     /**
-     * What the engine calls a log. Version 0.3 began those of internal topics in other shards, and
-     * an engine may find a log by all parts of its id.
+     * Returns the id under which the engine stores a log. Version 0.3 created the logs of internal
+     * topics in different shards, and an engine may use every part of the id to find a log.
      */
     private LogId name(HostedEngine hosted, Generation one) throws IOException {
         LogId logId = id.inGeneration(one.number());
@@ -208,7 +215,10 @@ final class Generations {
         return at < 0 ? logId : known.get(at);
     }
 
-    /** An older engine may not give what the topic asks for now. */
+    /**
+     * Returns the durability level for opening a log. The engine of an older generation may not
+     * support the topic's current level.
+     */
     private static Durability level(HostedEngine hosted, PartitionSettings settings) {
         Set<Durability> given = hosted.engine().durabilities();
         if (given.contains(settings.durability()) || given.isEmpty()) {
@@ -220,25 +230,26 @@ final class Generations {
         return given.contains(Durability.OS) ? Durability.OS : Durability.MEMORY;
     }
 
-    // Changing.
+    // Changing engines.
 
-    /** Whether the topic has an engine that this partition has not gone to. */
+    /** Returns true if the partition has not yet moved to the topic's current generation. */
     static boolean behind(GenerationChain chain, PartitionSettings settings) {
         return settings.generation() > chain.active().generation().number();
     }
 
     /**
-     * Begins the topic's generation where {@code chain} ends.
+     * Starts the topic's current generation at the end offset of {@code chain}.
      *
-     * @throws IOException it is not begun; or, if {@link #known} says no, nobody knows: the
-     *     partition is to be opened anew
+     * @throws IOException if the generation was not started; if {@link #known} then returns false,
+     *     the outcome is unknown and the partition must be reopened
      */
     void begin(GenerationChain chain, PartitionSettings settings, int epoch) throws IOException {
         HostedEngine hosted = engine(settings.engine());
         long start = chain.endOffset();
         var next = new Generation(settings.generation(), settings.engine(), start);
         GenerationList longer = list().with(next);
-        hosted.engine().deleteLog(name(hosted, next)); // an attempt that did not end
+        // Remove any log left by an interrupted attempt.
+        hosted.engine().deleteLog(name(hosted, next));
         Link link = openLog(hosted, next, settings, epoch);
         try {
             save(forgets(hosted) ? longer.withReserved(start) : longer);
@@ -248,18 +259,18 @@ final class Generations {
         }
         chain.add(link);
         context.metrics().generations.add(1);
-        LOG.info("{}: storage engine {} goes on at offset {}", log, next.engine(), start);
+        LOG.info("Moved {} to storage engine {} at offset {}", log, next.engine(), start);
     }
 
     /**
-     * Has the logs deleted that end at or before {@code offset}, where the partition starts, or
-     * hold nothing: their engines are needed no more.
+     * Deletes the older generations that are empty or end by {@code offset}, the partition's start
+     * offset. The partition no longer needs their engines for them.
      */
     void drop(GenerationChain chain, long offset) throws IOException {
         remove(chain, chain.endingBy(offset));
     }
 
-    /** Has the logs deleted that begin past {@code offset}, where the partition ends. */
+    /** Deletes the generations that begin after {@code offset}, the partition's end offset. */
     void cut(GenerationChain chain, long offset) throws IOException {
         remove(chain, chain.beginningAfter(offset));
     }
@@ -293,17 +304,21 @@ final class Generations {
             hosted.engine().deleteLog(name(hosted, one));
             return true;
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: generation {} is deleted later", log, one.number(), e);
+            LOG.warn(
+                    "{}: cannot delete generation {}; the deletion will be retried",
+                    log,
+                    one.number(),
+                    e);
             return false;
         }
     }
 
-    // Offsets that an engine forgets with what they were given to.
+    // Reserving offsets for engines that lose their data at a restart.
 
     /**
-     * Makes sure that offsets are not given again after a restart.
+     * Reserves offsets durably, so that they are not assigned again after a restart.
      *
-     * @return appends must end before it until this was called again
+     * @return the offset that appends must not pass until this method is called again
      */
     long reserve(GenerationChain chain, long end) throws IOException {
         Link active = chain.active();
@@ -317,7 +332,7 @@ final class Generations {
         return list().reserved();
     }
 
-    /** The partition ended there: no offset past it was given. */
+    /** Records the final end offset at close, which releases the reserved offsets above it. */
     void ended(GenerationChain chain, long end) throws IOException {
         Link active = chain.active();
         if (forgets(active.engine()) && chained(active.generation())) {
@@ -327,7 +342,10 @@ final class Generations {
 
     // Deleting.
 
-    /** Deletes everything of a closed partition; what is out of reach goes when it comes. */
+    /**
+     * Deletes all logs of a closed partition. A log whose engine or directory is unavailable is
+     * deleted when that returns.
+     */
     void delete() throws IOException {
         for (Generation one : list().all()) {
             context.engines().delete(log, id.inGeneration(one.number()), one.engine());
@@ -340,7 +358,11 @@ final class Generations {
         try {
             open.close();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: closing generation {} failed", log, link.generation().number(), e);
+            LOG.warn(
+                    "{}: cannot close the log of generation {}",
+                    log,
+                    link.generation().number(),
+                    e);
         }
     }
 }

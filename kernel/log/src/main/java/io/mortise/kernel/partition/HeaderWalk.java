@@ -10,20 +10,23 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.ObjIntConsumer;
 
-/** Visits the batches of a slice without reading large ones: the engine has checked them. */
+/**
+ * Visits the batch headers of a slice without reading the bodies of large batches, which the engine
+ * has already verified.
+ */
 final class HeaderWalk {
     private static final int WINDOW_BYTES = 32 << 10;
 
-    /** Copying so many bytes costs about as much as one more system call. */
+    /** The size at which copying a batch costs about as much as one more system call. */
     private static final int LARGE_BATCH_BYTES = 8 << 10;
 
     private HeaderWalk() {}
 
     /**
-     * May block.
+     * Visits each batch of {@code part} in order. May block.
      *
-     * @param visitor gets a borrowed buffer and the index of a header in it; a control batch is
-     *     there whole
+     * @param visitor receives a borrowed buffer and the index of a batch header in it; for a
+     *     control batch, the buffer contains the whole batch
      */
     static void over(LogSlice.Part part, ObjIntConsumer<ByteBuffer> visitor) throws IOException {
         switch (part) {

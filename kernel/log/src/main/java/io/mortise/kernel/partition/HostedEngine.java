@@ -11,9 +11,10 @@ import io.mortise.spi.storage.StorageEngine;
 import java.util.Set;
 
 /**
- * An engine that runs here over one directory, and who writes to it.
+ * A running instance of a storage engine in one directory, with its writer.
  *
- * @param found the logs that it had when it was opened
+ * @param found the logs that the engine had when it was opened; empty if the node has only ever
+ *     used the data directory
  */
 record HostedEngine(
         String name,
@@ -21,7 +22,10 @@ record HostedEngine(
         StorageEngine engine,
         EngineWriter writer,
         Set<LogId> found) {
-    /** Whether it keeps anything in its directory; else one instance serves all. */
+    /**
+     * Returns true if the engine stores data in its directory. Otherwise a single instance serves
+     * all partitions.
+     */
     boolean onDisk() {
         Set<Durability> given = engine.durabilities();
         return given.contains(Durability.OS) || given.contains(Durability.DISK);

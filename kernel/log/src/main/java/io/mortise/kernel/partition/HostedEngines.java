@@ -27,8 +27,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * The engines that run here: one instance with a writer of its own for each directory, or one alone
- * where the engine keeps nothing on a disk. Any thread; opening blocks.
+ * The storage engines that run on this node. An engine that stores data on disk has one instance
+ * per directory, and any other engine has a single instance. Each instance has its own writer.
+ * Thread-safe; opening an engine blocks.
  */
 final class HostedEngines {
     private static final Logger LOG = LoggerFactory.getLogger(HostedEngines.class);
@@ -44,11 +45,13 @@ final class HostedEngines {
     private final Map<String, Offer> offers = new ConcurrentHashMap<>();
     private final Map<Key, HostedEngine> open = new ConcurrentHashMap<>();
 
-    /** Held while instances come and go. */
+    /** Held while instances are added or removed. */
     private final ReentrantLock changing = new ReentrantLock();
 
     /**
-     * @param trimmed told of what engines drop by themselves
+     * Creates an empty registry.
+     *
+     * @param trimmed notified when an engine deletes records on its own
      */
     HostedEngines(
             PartitionContext context,
@@ -62,9 +65,9 @@ final class HostedEngines {
     }
 
     /**
-     * Opens an engine over the data directory; {@link #bringUp} does so over the others.
+     * Opens an engine in the data directory. {@link #bringUp} opens it in the other directories.
      *
-     * @throws IllegalStateException if one of that name is here
+     * @throws IllegalStateException if an engine with the same name is already running
      */
     HostedEngine offer(StorageEngineProvider provider, LogHost.Contexts contexts)
             throws IOException {
@@ -73,7 +76,7 @@ final class HostedEngines {
         try {
             if (primary(provider.name()) != null) {
                 throw new IllegalStateException(
-                        "Storage engine " + provider.name() + " is running already");
+                        "Storage engine " + provider.name() + " is already running");
             }
             HostedEngine hosted = open(offer, context.directories().primary());
             offers.put(provider.name(), offer);
@@ -83,7 +86,10 @@ final class HostedEngines {
         }
     }
 
-    /** Opens over a directory every engine that keeps logs on disks; returns those that came. */
+    /**
+     * Opens each disk-based engine that is not open in the directory, and returns the new
+     * instances.
+     */
     List<HostedEngine> bringUp(LogDirectory directory) throws IOException {
         List<HostedEngine> came = new ArrayList<>();
         changing.lock();
@@ -123,7 +129,10 @@ final class HostedEngines {
         }
     }
 
-    /** No more instances come; those that are here stay until {@link #leave}. */
+    /**
+     * Unregisters an engine and returns its instances, which keep running until they are passed to
+     * {@link #leave}.
+     */
     List<HostedEngine> withdraw(String engine) {
         changing.lock();
         try {
@@ -136,7 +145,7 @@ final class HostedEngines {
         }
     }
 
-    /** Ends an instance that has no open log. */
+    /** Stops the writer and closes the engine of an instance that has no open logs. */
     static void leave(HostedEngine hosted) {
         hosted.writer().stop();
         close(hosted.name(), hosted.engine());
@@ -146,22 +155,28 @@ final class HostedEngines {
         try {
             engine.close();
         } catch (IOException | RuntimeException e) {
-            LOG.error("Storage engine {} did not close well", name, e);
+            LOG.error(
+                    "Storage engine {} did not close well; it may have to recover its data when it"
+                            + " is next opened",
+                    name,
+                    e);
         }
     }
 
-    /** The instance over the data directory. */
+    /** Returns the engine's instance in the data directory, or null if it is not running. */
     @Nullable HostedEngine primary(String engine) {
         return open.get(new Key(engine, 0));
     }
 
-    /** The instance over the directory with that id. */
+    /**
+     * Returns the engine's instance in the directory with the given id, or null if there is none.
+     */
     @Nullable HostedEngine find(String engine, String directoryId) {
         LogDirectory directory = context.directories().find(directoryId);
         return directory == null ? null : open.get(new Key(engine, directory.number()));
     }
 
-    /** The instances of an engine, that over the data directory first. */
+    /** Returns all instances of an engine, starting with the one in the data directory. */
     List<HostedEngine> of(String engine) {
         return open.values().stream()
                 .filter(it -> it.name().equals(engine))
@@ -169,7 +184,7 @@ final class HostedEngines {
                 .toList();
     }
 
-    /** What is over a directory. */
+    /** Returns the instances of all engines in a directory. */
     List<HostedEngine> over(LogDirectory directory) {
         return open.values().stream()
                 .filter(it -> Objects.equals(it.directory(), directory))
@@ -180,7 +195,7 @@ final class HostedEngines {
         return open.values();
     }
 
-    /** One of each engine. */
+    /** Returns the instances in the data directory, one for each engine. */
     Collection<HostedEngine> primaries() {
         return over(context.directories().primary());
     }

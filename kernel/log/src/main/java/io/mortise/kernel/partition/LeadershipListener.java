@@ -6,11 +6,14 @@ package io.mortise.kernel.partition;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Partition;
 
-/** Hears when a partition stops and starts to lead on this node. Called on the host's scheduler. */
+/**
+ * Notified when this node gains or loses the leadership of a partition. Called on the scheduler of
+ * the {@link LogHost}.
+ */
 public interface LeadershipListener {
-    /** Appends are refused from now on, and pending ones were. */
+    /** Called when leadership is lost. Pending appends have failed, and new ones are refused. */
     void lost(Partition partition, Refusal why);
 
-    /** {@link Partition#leaderEpoch} is a new one. */
+    /** Called when leadership is gained, with a new {@link Partition#leaderEpoch}. */
     void won(Partition partition);
 }

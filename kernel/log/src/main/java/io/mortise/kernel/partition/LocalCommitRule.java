@@ -5,7 +5,10 @@ package io.mortise.kernel.partition;
 
 import io.mortise.spi.Durability;
 
-/** One node keeps each partition: committed is what is as durable here as the topic asks. */
+/**
+ * The commit rule for unreplicated partitions: a batch is committed when it reaches the topic's
+ * durability level on this node.
+ */
 final class LocalCommitRule implements CommitRule {
     @Override
     public boolean commits(PartitionLog log, long end, Progress progress, Durability asked) {

@@ -17,9 +17,9 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Key compaction of one log: when it is worth it, and how far it has come, which is kept in the one
- * of its {@link PartitionFiles} that ends in {@code .compaction} and has the magic {@code MPCP}.
- * May block; one thread at a time compacts.
+ * Decides when one log needs key compaction and tracks the progress. The progress is stored in one
+ * of the {@link PartitionFiles}, with the suffix {@code .compaction} and the magic {@code MPCP}.
+ * The methods may block, and only one thread at a time may compact.
  */
 final class LogCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
@@ -38,7 +38,9 @@ final class LogCompaction {
     private final SmallFile file;
     private @Nullable CompactionPoint point;
 
-    /** The log that a compaction of failed: it is not tried again while that is open. */
+    /**
+     * The open log whose compaction failed. Compaction is not retried until the log is reopened.
+     */
     private @Nullable LogStorage failed;
 
     LogCompaction(PartitionLog log, PartitionContext context) {
@@ -48,12 +50,15 @@ final class LogCompaction {
         this.file = file(context, id);
     }
 
-    /** Where a log's point is kept. */
+    /** Returns the file that stores the compaction point of a log. */
     static SmallFile file(PartitionContext context, LogId id) {
         return PartitionFiles.file(context.files(), id, ".compaction", MAGIC, VERSION);
     }
 
-    /** The log was opened: a point past its end is of another life. */
+    /**
+     * Loads the compaction point after the log was opened. A point beyond the log's end refers to
+     * data that no longer exists and is discarded.
+     */
     synchronized void opened(LogStorage storage) throws IOException {
         var body = file.read();
         CompactionPoint found = body == null ? null : CompactionPoint.decode(body);
@@ -64,7 +69,7 @@ final class LogCompaction {
         point = found == null ? CompactionPoint.none(storage.startOffset()) : found;
     }
 
-    /** What is worth doing now; null for nothing. */
+    /** Returns the plan of the compaction that is due, or null if none is. */
     synchronized @Nullable CompactionPlan due(long nowMillis) {
         CompactionSettings settings = log.settings().compact();
         LogStorage storage = log.storage();
@@ -119,9 +124,10 @@ final class LogCompaction {
     }
 
     /**
-     * Does what is planned.
+     * Runs a planned compaction.
      *
-     * @return false if it has to wait for the state file: see {@link LogControl#keepState}
+     * @return false if the compaction must wait for the state file; see {@link
+     *     LogControl#keepState}
      */
     boolean run(CompactionPlan plan, long nowMillis) {
         CompactionSettings settings = log.settings().compact();
@@ -158,9 +164,12 @@ final class LogCompaction {
     private synchronized void gaveUp(LogStorage storage, Exception why) {
         if (storage.equals(log.storage())) {
             failed = storage;
-            LOG.error("{}: not compacted until it is opened again", log, why);
+            LOG.error(
+                    "{}: not compacted until it is opened again, because a compaction failed",
+                    log,
+                    why);
         } else {
-            LOG.debug("{}: closed while it was compacted", id, why);
+            LOG.debug("Compaction of log {} stopped because the log was closed", id, why);
         }
     }
 }

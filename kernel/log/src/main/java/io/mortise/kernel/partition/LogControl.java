@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Opens, closes and reopens the log of one partition. Everything here may block and runs on the
- * host's scheduler, one call at a time.
+ * Opens, closes and reopens the log of one partition. The operations may block and run on the
+ * scheduler of the {@link LogHost}, one at a time.
  */
 final class LogControl {
     private static final Logger LOG = LoggerFactory.getLogger(LogControl.class);
@@ -39,7 +39,7 @@ final class LogControl {
     private final Generations generations;
     private final EngineChange change;
 
-    /** Held by whoever changes the open log. */
+    /** Held for every operation that opens, closes or restructures the log. */
     final ReentrantLock lock = new ReentrantLock();
 
     // Guarded by the lock.
@@ -51,7 +51,7 @@ final class LogControl {
     private int failures;
     private int nextEpoch;
 
-    /** It is never opened again; whoever was about to comes too late. */
+    /** True once the log is closed permanently. Openings that are already scheduled do nothing. */
     private volatile boolean ended;
 
     LogControl(PartitionLog log, PartitionContext context) {
@@ -70,14 +70,14 @@ final class LogControl {
         return generations;
     }
 
-    /** The log as it is open; null if it is not. Under the lock. */
+    /** Returns the open log, or null if it is not open. The caller must hold the lock. */
     @Nullable GenerationChain storage() {
         return storage;
     }
 
     /**
-     * Opens the log if all its engines are here; if that fails it is tried again later. One that is
-     * open follows its topic.
+     * Opens the log if all its engines are running, and retries later if that fails. If the log is
+     * already open, applies the topic's current settings.
      */
     void open() {
         lock.lock();
@@ -97,7 +97,8 @@ final class LogControl {
             leadership.recovering(log.unavailable());
             tryOpen(log.leaderEpoch());
         } catch (RefusedException e) {
-            leadership.recovering(e.refusal()); // it is opened when that comes
+            // The log is opened when the missing engine or directory becomes available.
+            leadership.recovering(e.refusal());
         } catch (IOException e) {
             LOG.error("Cannot determine which directory stores {}; retrying", log, e);
             leadership.recovering(cannotOpen(Reason.STORAGE_UNAVAILABLE, e));
@@ -124,7 +125,10 @@ final class LogControl {
         }
     }
 
-    /** One look at the directory is enough for all that it keeps: {@link #retry} follows. */
+    /**
+     * Returns true if a directory of the log is out of service. Partitions do not poll their
+     * directory: {@link #retry} is called when it returns to service.
+     */
     private boolean waitsForDirectory() throws IOException {
         for (LogDirectory directory : generations.directories()) {
             Refusal offline = directory.offline();
@@ -136,7 +140,7 @@ final class LogControl {
         return false;
     }
 
-    /** Its directory is in service again. */
+    /** Tries to open the log again after its directory has returned to service. */
     void retry() {
         lock.lock();
         try {
@@ -178,12 +182,13 @@ final class LogControl {
         boolean ofLostBatches = saved != null && saved.offset() > opened.endOffset();
         PartitionState state = replay.state(saved);
         if (ofLostBatches) {
-            stateFile.write(state.encode()); // or it would be believed once the log is longer
+            // Replace the stale snapshot, which would look valid once the log grows past it.
+            stateFile.write(state.encode());
         }
         return state;
     }
 
-    /** After a failure: what was not durable then must not come back. */
+    /** Truncates the log after a failure, so that batches whose write failed do not reappear. */
     private void truncate(GenerationChain storage) throws IOException {
         if (keptOffset < 0) {
             return;
@@ -193,7 +198,11 @@ final class LogControl {
             storage.truncate(keptOffset);
         } else if (storage.endOffset() < keptOffset) {
             long lost = keptOffset - storage.endOffset();
-            LOG.error("{}: the engine lost {} acknowledged offsets", log, lost);
+            LOG.error(
+                    "{}: the storage engine lost {} acknowledged offsets after a write failure."
+                            + " Check its disk",
+                    log,
+                    lost);
             context.metrics().lostOffsets.add(lost);
         }
         keptOffset = -1;
@@ -206,9 +215,12 @@ final class LogControl {
         int most = context.options().reopenTries();
         Reason reason = ++tries < most ? Reason.STORAGE_UNAVAILABLE : Reason.STORAGE_FAILED;
         if (tries < most) {
-            LOG.warn("{}: cannot be opened, try {} of {}", log, tries, most, cause);
+            LOG.warn("{}: cannot be opened (attempt {} of {}); retrying", log, tries, most, cause);
         } else if (tries == most) {
-            LOG.error("{}: cannot be opened; further attempts are not logged", log, cause);
+            LOG.error(
+                    "{}: cannot be opened and is unavailable; retries continue but are not logged",
+                    log,
+                    cause);
         }
         leadership.withoutStorage(cannotOpen(reason, cause));
         context.scheduler().schedule(() -> again(epoch), delayNanos(tries));
@@ -226,7 +238,7 @@ final class LogControl {
         try {
             generations.directories().forEach(context.directories()::suspect);
         } catch (IOException | RefusedException e) {
-            LOG.debug("{}: its directories are not known", id, e);
+            LOG.debug("Cannot determine which directories to probe for log {}", id, e);
         }
     }
 
@@ -235,7 +247,7 @@ final class LogControl {
         return context.options().reopenDelayNanos() * factor;
     }
 
-    /** Between two tries of what does not stand in the way of anything else. */
+    /** Returns the maximum retry delay, which is used for operations that are not urgent. */
     long longestDelayNanos() {
         return delayNanos(LONGEST_DELAY);
     }
@@ -250,16 +262,16 @@ final class LogControl {
     }
 
     /**
-     * A round failed.
+     * Closes and reopens the log after a failed write round.
      *
-     * @param proven whether an earlier round of the same leadership did not: if the last leadership
-     *     had none either, the next one waits
+     * @param proven true if an earlier round in the same leader epoch succeeded; otherwise the
+     *     failure counts as consecutive, and consecutive failures delay the reopening
      */
     void failed(Refusal why, boolean proven) {
         lock.lock();
         try {
             if (!leadership.isRecovering()) {
-                return; // it is being closed
+                return; // the log is being closed
             }
             context.leadership().lost(log, why);
             keptOffset = status.writtenOffset;
@@ -279,13 +291,16 @@ final class LogControl {
         }
     }
 
-    /** Closes it for good. */
+    /** Closes the log permanently. */
     CompletableFuture<Void> end(Refusal why) {
         ended = true;
         return close(why);
     }
 
-    /** Writes what is sequenced, keeps the state, closes; {@code why} is what appends hear then. */
+    /**
+     * Writes all sequenced batches, saves the partition state and closes the log. Later appends are
+     * refused with {@code why}.
+     */
     CompletableFuture<Void> close(Refusal why) {
         return close(why, leadership.retire(why), true);
     }
@@ -308,10 +323,12 @@ final class LogControl {
             }
             EngineWriter now = leadership.retire(why);
             if (now != null && !now.equals(settled)) {
-                return close(why, now, mayWait); // an opening that was under way came first
+                // A concurrent opening completed first, so wait for its writer.
+                return close(why, now, mayWait);
             }
             if (now != null && mayWait && !rounds.isSettled()) {
-                return close(why, now, false); // what was held back is to be written
+                // Wait until the batches held during an engine change are written.
+                return close(why, now, false);
             }
             closeNow(why);
         } finally {
@@ -338,13 +355,17 @@ final class LogControl {
         try {
             generations.ended(open, log.logEndOffset());
         } catch (IOException e) {
-            LOG.warn("{}: the next opening passes over offsets", log, e);
+            LOG.warn(
+                    "Cannot save the end offset of {}; its offsets will have a gap after it"
+                            + " reopens",
+                    log,
+                    e);
         }
     }
 
-    /** Closes and deletes everything; open reads keep what they hold. */
+    /** Closes the log and deletes all its data. Slices that readers still hold remain valid. */
     CompletableFuture<Void> delete() {
-        var gone = new Refusal(Reason.UNKNOWN_TOPIC, log.label() + " is deleted");
+        var gone = new Refusal(Reason.UNKNOWN_TOPIC, log.label() + " has been deleted");
         return end(gone).thenRunAsync(this::deleteClosed, context.scheduler()::execute);
     }
 
@@ -375,11 +396,11 @@ final class LogControl {
         try {
             open.close();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: closing failed", log, e);
+            LOG.warn("Cannot close the log of {}", log, e);
         }
     }
 
-    /** Writes the state file if a picture of the state is due and durable. */
+    /** Writes the state file if a snapshot is due and all batches that it covers are durable. */
     void snapshot() {
         lock.lock();
         try {
@@ -390,10 +411,12 @@ final class LogControl {
     }
 
     /**
-     * Compaction may take out markers that a replay from an older state would miss: a transaction
-     * would stay open. So it goes no further than the state file.
+     * Tries to bring the state file up to the offset {@code wanted}. Compaction must not pass the
+     * state file's offset, because it may remove transaction markers that a replay from an older
+     * snapshot needs; their transactions would then stay open.
      *
-     * @return where that was taken; less than {@code wanted} as long as that is not durable
+     * @return the offset of the state file, which is below {@code wanted} until a newer snapshot is
+     *     durable
      */
     long keepState(long wanted) {
         lock.lock();
@@ -409,8 +432,9 @@ final class LogControl {
     }
 
     /**
-     * Nothing is left of the aborted transactions with these markers. The state file forgets them
-     * before the markers go: they would come back with it, and end what their producers do later.
+     * Forgets the aborted transactions with the given markers, which have no batches left. They
+     * must leave the state file before the markers are removed. Otherwise a reopening would restore
+     * them, and later records of their producers would be treated as aborted.
      */
     void forget(Set<Long> markerOffsets) throws IOException {
         lock.lock();
@@ -431,23 +455,31 @@ final class LogControl {
         try {
             stateFile.write(state);
         } catch (IOException e) {
-            LOG.warn("{}: the state cannot be written; the next opening replays more", log, e);
+            LOG.warn(
+                    "Cannot write the state file of {}; the next opening will replay more of the"
+                            + " log",
+                    log,
+                    e);
         }
     }
 
-    // Following the topic.
+    // Applying topic settings.
 
-    /** The topic's configs changed. */
+    /** Applies the topic's settings after they have changed. */
     void configure() {
         open();
     }
 
-    /** Does as the topic asks now. Under the lock. */
+    /**
+     * Applies the topic's current settings, starting an engine change if needed. The caller must
+     * hold the lock.
+     */
     void follow() {
         PartitionSettings settings = PartitionSettings.of(log.topic());
         GenerationChain open = storage;
         if (open == null || change.underWay() != null) {
-            return; // opening and moving end with the settings that are there then
+            // Both an opening and an engine change apply the current settings when they finish.
+            return;
         }
         if (Generations.behind(open, settings)) {
             change.begin(open);
@@ -457,11 +489,15 @@ final class LogControl {
             open.configure(settings.logConfig(settings.durability(), 0));
             log.configure(settings);
         } catch (IOException e) {
-            LOG.error("{}: the engine keeps its old configuration", log, e);
+            LOG.error(
+                    "{}: the engine keeps its old configuration because the topic's new settings"
+                            + " could not be applied",
+                    log,
+                    e);
         }
     }
 
-    /** As {@link #follow}, under no lock. */
+    /** Takes the lock and calls {@link #follow}, unless the log has been closed. */
     void followLater() {
         lock.lock();
         try {
@@ -473,7 +509,7 @@ final class LogControl {
         }
     }
 
-    /** Offsets are about to run out that a restart would pass over. */
+    /** Reserves more offsets for a non-persistent engine before the reserved range runs out. */
     void reserve() {
         lock.lock();
         try {
@@ -483,7 +519,11 @@ final class LogControl {
                 context.memory().capacityChanged();
             }
         } catch (IOException e) {
-            LOG.error("{}: offsets cannot be reserved", log, e);
+            LOG.error(
+                    "Cannot reserve more offsets for {}; retrying. Appends are refused if the"
+                            + " reserved offsets run out",
+                    log,
+                    e);
             context.scheduler().schedule(this::reserve, longestDelayNanos());
         } finally {
             lock.unlock();

@@ -15,13 +15,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The logs of deleted partitions: each goes as soon as its engine and its directory are both here.
- * Any thread; may block.
+ * Deletes the logs of deleted partitions, each as soon as both its engine and its directory are
+ * available. Thread-safe; may block.
  */
 final class LogDeletions {
     private static final Logger LOG = LoggerFactory.getLogger(LogDeletions.class);
 
-    /** A log that is to be deleted: its engine, and the id of its directory. */
+    /** The engine and directory id of a log that awaits deletion. */
     private record Doomed(String engine, String directoryId) {
         static Doomed of(HostedEngine hosted) {
             return new Doomed(hosted.name(), String.valueOf(hosted.directory().id()));
@@ -32,7 +32,7 @@ final class LogDeletions {
     private final HostedEngines engines;
     private final Placements placements;
 
-    /** Deleted while their engine or directory was absent. */
+    /** The logs whose deletion was deferred because their engine or directory was unavailable. */
     private final Map<LogId, Doomed> waiting = new ConcurrentHashMap<>();
 
     LogDeletions(PartitionContext context, HostedEngines engines, Placements placements) {
@@ -41,7 +41,10 @@ final class LogDeletions {
         this.placements = placements;
     }
 
-    /** Deletes one closed log of {@code log}, which goes; if it is out of reach, later. */
+    /**
+     * Deletes one closed log of a deleted partition. The deletion is deferred if the engine or
+     * directory is unavailable.
+     */
     void delete(PartitionLog log, LogId id, String engine) {
         try {
             HostedEngine primary = engines.primary(engine);
@@ -54,11 +57,16 @@ final class LogDeletions {
                 deleteNow(hosted, id);
             }
         } catch (IOException e) {
-            LOG.error("{} is deleted, but the directory of its log {} is unknown", log, id, e);
+            LOG.error(
+                    "{} was deleted, but its log {} remains on disk because its directory cannot be"
+                            + " determined",
+                    log,
+                    id,
+                    e);
         }
     }
 
-    /** An engine came, or its directory: deletes what waits for it, aside. */
+    /** Schedules the deferred deletions of an engine instance that has become available. */
     void delete(HostedEngine hosted) {
         for (LogId id : List.copyOf(waiting.keySet())) {
             if (waiting.remove(id, Doomed.of(hosted))) {
@@ -71,7 +79,12 @@ final class LogDeletions {
         try {
             hosted.engine().deleteLog(id);
         } catch (IOException | RuntimeException failed) {
-            LOG.warn("{}: is deleted when {} works again", id, hosted.directory(), failed);
+            LOG.warn(
+                    "Cannot delete log {}; the deletion will be retried when directory {} returns"
+                            + " to service or its engine restarts",
+                    id,
+                    hosted.directory(),
+                    failed);
             waiting.put(id, Doomed.of(hosted));
         }
     }

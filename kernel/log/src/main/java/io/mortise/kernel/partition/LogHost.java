@@ -44,11 +44,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The partitions that this node leads, and the engines that keep them. The topic registry opens,
- * changes and closes partitions; the plugin host brings engines and takes them away, in any order:
- * a partition whose engine is absent refuses with STORAGE_UNAVAILABLE and opens when it comes.
+ * Hosts the partitions that this node leads and the storage engines that store them. The topic
+ * registry opens, reconfigures and closes partitions, and the plugin host adds and removes engines,
+ * in any order. A partition whose engine is not running refuses requests with {@code
+ * STORAGE_UNAVAILABLE} and opens when the engine is registered.
  *
- * <p>Any thread; nothing but {@link #register} and {@link #close()} blocks.
+ * <p>Thread-safe. Only {@link #register}, {@link #close()} and the methods that say so block.
  */
 public final class LogHost implements AutoCloseable {
     /** The internal topic of held messages. Its writer refuses new ones at a full disk. */
@@ -56,7 +57,7 @@ public final class LogHost implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogHost.class);
 
-    /** What an engine is opened with over a directory; may block. */
+    /** Creates the context with which an engine is opened in a directory. May block. */
     @FunctionalInterface
     public interface Contexts {
         StorageContext over(LogDirectory directory) throws IOException;
@@ -75,7 +76,7 @@ public final class LogHost implements AutoCloseable {
     private volatile BooleanSupplier holdsKnown = () -> true;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** As the other, with one directory, that is taken as it is. */
+    /** Creates a host with a single directory, which is never probed. */
     public LogHost(
             PartitionOptions options,
             Clock clock,
@@ -88,9 +89,12 @@ public final class LogHost implements AutoCloseable {
     }
 
     /**
-     * @param files of the host alone: states of partitions are kept there
-     * @param directories that keep the logs; taken, closed with the host
-     * @param threads starts one thread that runs the writer it is given, until that returns
+     * Creates a host and starts its periodic maintenance.
+     *
+     * @param files the partition state folder, which only this host may use
+     * @param directories the directories that store the logs; the host takes ownership and closes
+     *     them
+     * @param threads starts a dedicated thread that runs the given writer until it returns
      */
     public LogHost(
             PartitionOptions options,
@@ -158,20 +162,23 @@ public final class LogHost implements AutoCloseable {
 
     // Engines.
 
-    /** As the other, over the data directory alone. */
+    /**
+     * Registers an engine that uses the same context for every directory. Intended for hosts that
+     * have only the data directory.
+     */
     public Registration register(StorageEngineProvider provider, StorageContext storage)
             throws IOException {
         return register(provider, _ -> storage);
     }
 
     /**
-     * Opens an engine, over each directory where it keeps anything there, and then every partition
-     * that waits for it. Closing the registration closes the engine's partitions, then the engine;
-     * they refuse until one of the same name comes back.
+     * Opens an engine, in every directory if it stores data on disk, and then opens the partitions
+     * that wait for it. Closing the registration closes the engine's partitions and then the
+     * engine. Those partitions refuse requests until an engine with the same name is registered.
      *
-     * @throws IOException if the engine cannot be opened over the data directory; another directory
-     *     where it cannot is out of service
-     * @throws IllegalStateException if one of that name is here
+     * @throws IOException if the engine cannot be opened in the data directory; a failure in
+     *     another directory takes only that directory out of service
+     * @throws IllegalStateException if an engine with the same name is already running
      */
     public Registration register(StorageEngineProvider provider, Contexts contexts)
             throws IOException {
@@ -197,17 +204,20 @@ public final class LogHost implements AutoCloseable {
 
     private void bringUpWhatIsThere(LogDirectory directory) {
         if (directory.isPrimary() || directory.id() == null) {
-            return; // what is not there is looked for
+            // The engine is opened in an unmounted directory once a probe mounts it.
+            return;
         }
         try {
             engines.bringUp(directory).forEach(this::came);
         } catch (IOException | RuntimeException e) {
-            LOG.error("Log directory {}: a storage engine cannot be opened", directory, e);
+            LOG.error("Cannot open a storage engine in log directory {}; retrying", directory, e);
             context.directories().suspect(directory);
         }
     }
 
-    /** Partitions that wait for this engine are opened, and those that waited in vain go. */
+    /**
+     * Runs the deferred deletions of a new engine instance and opens the partitions that use it.
+     */
     private void came(HostedEngine hosted) {
         doomed.delete(hosted);
         logs.values().stream()
@@ -222,17 +232,22 @@ public final class LogHost implements AutoCloseable {
         leaving.forEach(HostedEngines::leave);
     }
 
-    /** The directories that keep the logs, the data directory first. */
+    /** Returns the directories that store logs, with the data directory first. */
     public List<LogDirectory> directories() {
         return context.directories().all();
     }
 
-    /** What is out of service, and why, in plain words; partitions of no known directory, too. */
+    /**
+     * Describes each directory that is out of service and why, including directories that
+     * partitions refer to but that are no longer configured.
+     */
     public List<String> outOfService() {
         return kept.outOfService();
     }
 
-    /** From now on, partitions refuse new idempotent producers while the heap is full. */
+    /**
+     * Sets the memory budget by which partitions refuse new idempotent producers at a full heap.
+     */
     public void limitBy(MemoryBudget budget) {
         context.budget().set(budget);
     }
@@ -287,7 +302,7 @@ public final class LogHost implements AutoCloseable {
         return new OpenTransactions(logs.values());
     }
 
-    /** The partitions that are open, or to be opened, in a directory. */
+    /** Returns the partitions in a directory that are open or waiting to be opened. */
     public List<Partition> keptIn(LogDirectory directory) {
         return kept.in(directory);
     }
@@ -299,7 +314,7 @@ public final class LogHost implements AutoCloseable {
     }
 
     private static @Nullable Void report(Throwable e) {
-        LOG.error("A partition did not close well", e);
+        LOG.error("A partition did not close well; it may need recovery when it is next opened", e);
         return null;
     }
 
@@ -308,7 +323,7 @@ public final class LogHost implements AutoCloseable {
                 Reason.STORAGE_UNAVAILABLE, "Storage engine " + engine + " is not running");
     }
 
-    /** What each engine that is here can give. */
+    /** Returns the durability levels that each running engine supports, by engine name. */
     public Map<String, Set<Durability>> engines() {
         Map<String, Set<Durability>> given = new TreeMap<>();
         engines.primaries().forEach(it -> given.put(it.name(), it.engine().durabilities()));
@@ -316,9 +331,10 @@ public final class LogHost implements AutoCloseable {
     }
 
     /**
-     * Opens ordered keys that outlive the process, beside an engine's logs.
+     * Opens a persistent, ordered key-value space that an engine stores alongside its logs. May
+     * block.
      *
-     * @throws RefusedException the engine is not here, or has none
+     * @throws RefusedException if the engine is not running or has no persistent key-value spaces
      */
     public KeyValueSpace openSpace(String engine, String name) throws IOException {
         HostedEngine hosted = engines.primary(engine);
@@ -327,12 +343,15 @@ public final class LogHost implements AutoCloseable {
         }
         if (!(hosted.engine() instanceof KeyValueSpaces spaces) || !spaces.persistent()) {
             throw new RefusedException(
-                    Reason.UNSUPPORTED, "Storage engine " + engine + " keeps no ordered keys");
+                    Reason.UNSUPPORTED,
+                    "Storage engine "
+                            + engine
+                            + " keeps no ordered keys (it has no persistent key-value store)");
         }
         return spaces.openSpace(name);
     }
 
-    /** The partitions that an engine keeps: what stands in the way of its removal. */
+    /** Returns the partitions that need an engine and therefore prevent its removal. */
     public List<LogId> keptBy(String engine) {
         return logsOf(engine).stream().map(PartitionLog::logId).toList();
     }
@@ -343,11 +362,13 @@ public final class LogHost implements AutoCloseable {
                 .toList();
     }
 
-    /** Why a topic cannot be created with these configs; null if it can. */
+    /** Returns the reason why a topic cannot use this engine and durability, or null if it can. */
     public @Nullable Refusal refusal(String engine, Durability durability) {
         if (durability == Durability.NONE) {
             return new Refusal(
-                    Reason.INVALID_CONFIG, "Durability NONE keeps no log; nothing to open");
+                    Reason.INVALID_CONFIG,
+                    "Durability NONE is not supported because it stores no log; use MEMORY, OS or"
+                            + " DISK");
         }
         HostedEngine hosted = engines.primary(engine);
         if (hosted == null) {
@@ -358,25 +379,28 @@ public final class LogHost implements AutoCloseable {
                     Reason.INVALID_CONFIG,
                     "Storage engine "
                             + engine
-                            + " does not give durability "
+                            + " does not support durability "
                             + durability
-                            + ", only "
+                            + "; it supports "
                             + hosted.engine().durabilities());
         }
         return null;
     }
 
     /**
-     * Has an engine read back and check everything that it keeps, in one directory after the other.
-     * Blocks as long as that takes.
+     * Makes an engine read and verify all its data, one directory at a time. Blocks until the check
+     * is complete.
      *
-     * @throws RefusedException the engine is not here, cannot check, or nothing could be read
+     * @throws RefusedException if the engine is not running or does not support checks
      */
     public EngineCheck check(String engine) {
         return checks.check(engine, logsOf(engine));
     }
 
-    /** What readers found damaged, of logs that are open and still hold it. */
+    /**
+     * Returns the damaged ranges that readers have found, except those that are no longer part of
+     * their log.
+     */
     public List<DamagedRange> damaged() {
         for (LogId id : context.damage().logs()) {
             PartitionLog log = logs.get(id);
@@ -387,7 +411,7 @@ public final class LogHost implements AutoCloseable {
         return context.damage().all();
     }
 
-    /** The engines that are here and can check what they keep. */
+    /** Returns the names of the running engines that support integrity checks. */
     public List<String> checkable() {
         return checks.checkable();
     }
@@ -395,12 +419,13 @@ public final class LogHost implements AutoCloseable {
     // Partitions.
 
     /**
-     * Opens a partition, creating its log if absent.
+     * Opens a partition, creating its log if it does not exist.
      *
-     * @param leaderEpoch the partition leads under this one or, if this node has led any partition
-     *     under that or a later one in an earlier life, under a later one
-     * @return completes when it leads or it is known why it does not yet (its appends say so);
-     *     fails with a {@link io.mortise.spi.RefusedException} if it never will
+     * @param leaderEpoch the minimum leader epoch; a higher one is used if an earlier process on
+     *     this node led any partition under this epoch or a later one
+     * @return a stage that completes when the partition is the leader, or when it cannot be yet and
+     *     refuses appends with the reason; it fails with a {@link io.mortise.spi.RefusedException}
+     *     if the partition's settings prevent it from ever opening
      */
     public CompletionStage<Partition> open(LogId id, Topic topic, int leaderEpoch) {
         PartitionSettings settings = PartitionSettings.of(topic);
@@ -426,7 +451,7 @@ public final class LogHost implements AutoCloseable {
         return log;
     }
 
-    /** What {@link Generations} asks of it. */
+    /** Provides the engine lookups and deletions that {@link Generations} needs. */
     private final class Found implements EngineFinder {
         @Override
         public HostedEngine find(PartitionLog log, List<Generation> of, String name)
@@ -449,12 +474,12 @@ public final class LogHost implements AutoCloseable {
         }
     }
 
-    /** The partition, if it is open or being opened. */
+    /** Returns the partition if it is open or being opened, and null otherwise. */
     public @Nullable Partition find(LogId id) {
         return logs.get(id);
     }
 
-    /** The topic's configs changed. */
+    /** Applies the topic's changed settings to a partition. */
     public CompletionStage<Void> reconfigure(LogId id) {
         PartitionLog log = logs.get(id);
         if (log == null) {
@@ -467,17 +492,21 @@ public final class LogHost implements AutoCloseable {
                 });
     }
 
-    /** Closes a partition; what is sequenced is written first. */
+    /** Closes a partition after writing all its sequenced batches. */
     public CompletionStage<Void> close(LogId id) {
         PartitionLog log = logs.remove(id);
         return log == null ? CompletableFuture.completedFuture(null) : close(log);
     }
 
     private static CompletableFuture<Void> close(PartitionLog log) {
-        return log.control().end(new Refusal(Reason.NOT_LEADER, log.label() + " is closed here"));
+        return log.control()
+                .end(new Refusal(Reason.NOT_LEADER, log.label() + " is closed on this node"));
     }
 
-    /** Closes a partition and deletes its log; if that is out of reach, when it comes back. */
+    /**
+     * Closes a partition and deletes its log. The deletion is deferred if the engine or directory
+     * is unavailable.
+     */
     public CompletionStage<Void> delete(LogId id) {
         PartitionLog log = logs.remove(id);
         if (log == null) {
@@ -486,7 +515,7 @@ public final class LogHost implements AutoCloseable {
         return log.control().delete().whenComplete((_, _) -> placements.forget(log));
     }
 
-    /** Closes every partition, then every engine. Blocks until all is written. */
+    /** Closes all partitions and then all engines. Blocks until all data is written. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
@@ -505,10 +534,13 @@ public final class LogHost implements AutoCloseable {
     // Maintenance.
 
     /**
-     * Keeps records where they are until the hold is closed, for a copy of all logs, one after the
-     * other. Compaction would take values that later ones replace, behind the end that is copied;
-     * what is {@linkplain io.mortise.spi.broker.RetentionHold.Policy#RESCUE rescued} would leave a
-     * log before it is copied, and be looked for there. Blocks while a log is being compacted.
+     * Keeps records in place until the returned registration is closed, so that all logs can be
+     * copied one after the other. Blocks while a log is being compacted.
+     *
+     * <p>Compaction is suspended because it could remove a value whose replacement is beyond the
+     * copied range. {@linkplain io.mortise.spi.broker.RetentionHold.Policy#RESCUE Rescues} are
+     * suspended because a record could leave its log before that log is copied, and would then be
+     * missing where a restored broker looks for it.
      */
     public Registration holdStill() {
         Registration compaction = compactor.hold();
@@ -534,7 +566,10 @@ public final class LogHost implements AutoCloseable {
                 log.status().expireProducers(now - context.options().producerExpiryMillis());
                 log.trimming().retain(now);
             } catch (RuntimeException e) {
-                LOG.error("{}: retention failed", log, e);
+                LOG.error(
+                        "Cannot apply retention to {}; retrying at the next retention check",
+                        log,
+                        e);
             }
         }
     }

@@ -13,8 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Has one partition lead, move from one engine to another, and stop, as {@link LogControl} sees to
- * its storage. Memory only, under the lock of {@link LogStatus}.
+ * Performs the in-memory state transitions of one partition: becoming leader, changing engines and
+ * stopping. {@link LogControl} does the corresponding I/O. The transitions take the lock of {@link
+ * LogStatus}.
  */
 final class LogLeadership {
     private final PartitionLog log;
@@ -28,10 +29,12 @@ final class LogLeadership {
     }
 
     /**
-     * Leads from now on. What level MEMORY acknowledged is still in the ring after a failed round:
-     * that goes on where the engine ends.
+     * Makes the partition the leader. After a failed round, batches acknowledged at durability
+     * {@code MEMORY} are still in the ring, and writing resumes with them at the engine's end
+     * offset.
      *
-     * @param moves whether what is sequenced waits for another engine, as after {@link #holdBack}
+     * @param moves true to hold new batches in the ring for an engine change, as {@link #holdBack}
+     *     does
      */
     void lead(
             EngineWriter through,
@@ -68,12 +71,12 @@ final class LogLeadership {
         return status.logEnd > status.writtenOffset && status.writtenOffset == opened.endOffset();
     }
 
-    /** Whether appends are taken. */
+    /** Returns true if the partition accepts appends. */
     boolean isLeading() {
         return is(Phase.LEADING);
     }
 
-    /** Whether a round failed, or an engine is waited for. */
+    /** Returns true if the partition is waiting to be opened, after a failure or for an engine. */
     boolean isRecovering() {
         return is(Phase.RECOVERING);
     }
@@ -87,12 +90,13 @@ final class LogLeadership {
         }
     }
 
-    // From one engine to another.
+    // Changing engines.
 
     /**
-     * Keeps in the ring what is sequenced from now on, beside what the round under way has.
+     * Holds new batches in the ring instead of writing them. A round in progress still completes.
      *
-     * @return the writer to wait for; null if this does not lead
+     * @return the writer whose round the caller must wait for, or null if the partition is not the
+     *     leader
      */
     @Nullable EngineWriter holdBack() {
         status.lock.lock();
@@ -105,7 +109,7 @@ final class LogLeadership {
         }
     }
 
-    /** What was held back is written by {@code target}, and what comes. */
+    /** Resumes writing with {@code target}, starting with the batches held in the ring. */
     void goOn(EngineWriter target) {
         status.lock.lock();
         try {
@@ -129,12 +133,12 @@ final class LogLeadership {
         target.wake();
     }
 
-    // Not to lead.
+    // Giving up leadership.
 
     /**
-     * Takes no more appends; what is sequenced is still written.
+     * Stops accepting appends. Batches that are already sequenced are still written.
      *
-     * @return the writer to wait for, or null if nothing is open
+     * @return the writer that the caller must wait for, or null if the log is not open
      */
     @Nullable EngineWriter retire(Refusal why) {
         status.lock.lock();
@@ -149,7 +153,10 @@ final class LogLeadership {
         }
     }
 
-    /** Nothing is open any more; whoever waits is told so. The writer holds nothing of it. */
+    /**
+     * Marks the partition as closed and fails its pending appends. The partition must already be
+     * detached from its writer.
+     */
     void down() {
         List<CallbackDispatcher> touched = new ArrayList<>();
         status.lock.lock();
@@ -168,14 +175,14 @@ final class LogLeadership {
         log.moved();
     }
 
-    /** The failed log is closed; until {@link #lead} there is none. */
+    /** Records that there is no open log until the next {@link #lead}, and why. */
     void withoutStorage(Refusal why) {
         status.storage = null;
         status.unavailable = why;
         log.moved();
     }
 
-    /** Waits for an engine or a retry from now on. */
+    /** Marks the partition as waiting for an engine or for the next attempt to open it. */
     void recovering(Refusal why) {
         status.lock.lock();
         try {

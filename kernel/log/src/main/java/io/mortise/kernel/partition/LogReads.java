@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 
-/** Reads of one partition that may have to wait for its engine: never on the caller's thread. */
+/**
+ * Serves the reads of one partition that may need its storage engine. Reads that may block run on
+ * the scheduler instead of the caller's thread.
+ */
 final class LogReads {
     private static final Logger LOG = LoggerFactory.getLogger(LogReads.class);
     private static final int TRIES = 16;
@@ -55,7 +58,7 @@ final class LogReads {
                 .execute(() -> readAside(offset, maxBytes, visibility, executor, callback));
     }
 
-    /** What the engine has at hand: no other thread is needed for it. */
+    /** Returns the batches if the engine can provide them without blocking, and null otherwise. */
     private @Nullable FetchedBatches readIfReady(long offset, int maxBytes, Visibility visibility) {
         long limit = log.visibleEnd(visibility);
         if (offset < log.logStartOffset()
@@ -86,7 +89,7 @@ final class LogReads {
     }
 
     private Refusal unexpected(RuntimeException e) {
-        LOG.error("{}: reading failed", log, e);
+        LOG.error("A read from {} failed with an unexpected error", log, e);
         return new Refusal(
                 Reason.INTERNAL_ERROR,
                 log.label() + " cannot be read because of an internal error. See the broker's log");
@@ -99,17 +102,18 @@ final class LogReads {
             @Nullable Refusal refusal) {
         boolean told = ForeignExecutors.on(executor, () -> callback.completed(batches, refusal));
         if (!told && batches != null) {
-            batches.close(); // its loop has ended: nobody else will
+            // The executor has shut down, so the callback will never release the batches.
+            batches.close();
         }
     }
 
     /**
      * Reads from the ring or the engine. May block.
      *
-     * @throws RefusedException with what the reader is to be told
+     * @throws RefusedException with the refusal to pass to the reader
      */
     FetchedBatches readNow(long offset, int maxBytes, Visibility visibility) {
-        // What is not in the ring is in the engine, but may move there between two looks.
+        // A batch is in the ring or in the engine, but may move between the two lookups.
         for (int i = 0; i < TRIES; i++) {
             FetchedBatches found = log.peekCached(offset, maxBytes, visibility);
             if (found == null) {
@@ -154,11 +158,14 @@ final class LogReads {
     private Refusal outOfRange(long offset) {
         return new Refusal(
                 Reason.OFFSET_OUT_OF_RANGE,
-                "%s: offset %d is not in %d to %d. Read from an offset in that range"
+                "%s: offset %d is outside the log's range of %d to %d. Read from an offset in that range"
                         .formatted(log.label(), offset, log.logStartOffset(), log.logEndOffset()));
     }
 
-    /** Omits the engine's message, which names its own files; the caller logs that. */
+    /**
+     * Returns the refusal for a failed read. It omits the engine's message, which names the
+     * engine's files and belongs in the broker's log.
+     */
     private Refusal cannotRead(Reason reason) {
         return new Refusal(
                 reason,
@@ -170,7 +177,7 @@ final class LogReads {
     private Refusal refusal(long offset, LogStorage from, Exception e) {
         LogStorage now = log.storage();
         if (now == null || !now.equals(from)) {
-            return log.unavailable(); // closed meanwhile
+            return log.unavailable(); // the log was closed during the read
         }
 
         return switch (e) {
@@ -187,7 +194,11 @@ final class LogReads {
                 yield cannotRead(Reason.STORAGE_UNAVAILABLE);
             }
             default -> {
-                LOG.error("{}: cannot be read at offset {}", log, offset, e);
+                LOG.error(
+                        "{}: cannot be read at offset {} because its storage failed",
+                        log,
+                        offset,
+                        e);
                 yield cannotRead(Reason.STORAGE_FAILED);
             }
         };
@@ -218,7 +229,8 @@ final class LogReads {
         } catch (RefusedException e) {
             return e.refusal();
         } catch (IOException e) {
-            LOG.warn("{}: the search for a timestamp failed", log, e);
+            LOG.warn(
+                    "A search by timestamp in {} failed because the log could not be read", log, e);
             return cannotRead(Reason.STORAGE_FAILED);
         } catch (RuntimeException e) {
             return unexpected(e);

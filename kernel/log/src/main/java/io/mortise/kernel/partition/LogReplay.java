@@ -19,8 +19,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Rebuilds a partition's state from its file and the headers of the batches behind it. What is
- * damaged is passed over, and said.
+ * Rebuilds a partition's state from its state file and the headers of the batches after it. Damaged
+ * ranges are logged and skipped.
  */
 final class LogReplay {
     private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
@@ -34,9 +34,11 @@ final class LogReplay {
     private long bytes;
 
     /**
-     * @param nowMillis when producers that are found were last heard of, for all one knows: the
-     *     timestamps of their records are their own
-     * @param compacted whether earlier batches of a producer may have been there
+     * Creates a replay of an open log.
+     *
+     * @param nowMillis the last-use time given to the producers found, because record timestamps
+     *     are set by clients and are not reliable
+     * @param compacted true if compaction may have removed earlier batches of a producer
      */
     LogReplay(
             PartitionLog log,
@@ -52,12 +54,15 @@ final class LogReplay {
     }
 
     /**
-     * @param saved what the state file held; may be of before a truncation
+     * Returns the partition's state at the end of the log.
+     *
+     * @param saved the contents of the state file, which may predate a truncation, or null
      */
     PartitionState state(@Nullable PartitionState saved) throws IOException {
         long start = storage.startOffset();
         long end = storage.endOffset();
-        // A picture of what power loss took of a weak log knows too much.
+        // A snapshot beyond the log's end covers batches that were lost, for example unforced ones
+        // in a power failure.
         boolean usable = saved != null && saved.offset() <= end;
         PartitionState state = usable ? saved : PartitionState.empty(start);
         replay(state, Math.max(start, Math.min(state.offset(), end)), end);
@@ -66,7 +71,7 @@ final class LogReplay {
         return new PartitionState(end, state.epochs(), state.producers(), state.transactions());
     }
 
-    /** Of the batches that were read so far. */
+    /** Returns the number of bytes replayed so far. */
     long bytes() {
         return bytes;
     }
@@ -83,9 +88,9 @@ final class LogReplay {
             } catch (CorruptLogException e) {
                 long behind = damage.found(log.logId(), log.toString(), next, e);
                 LOG.error(
-                        "{}: producers, transactions and epochs of the damaged offsets from {} on"
-                            + " are not known: producers that wrote there may be refused until they"
-                            + " begin anew",
+                        "{}: producers, transactions and epochs of the damaged offsets starting at"
+                            + " {} cannot be recovered. Producers that wrote there may be refused"
+                            + " until they restart",
                         log,
                         next);
                 if (behind <= next) {
@@ -96,7 +101,7 @@ final class LogReplay {
         }
     }
 
-    /** Where to go on. */
+    /** Replays one slice and returns the next offset to read. */
     private long step(PartitionState state, long next, long end) throws IOException {
         try (LogSlice slice = storage.read(next, end, READ_BYTES)) {
             if (slice.sizeInBytes() == 0) {

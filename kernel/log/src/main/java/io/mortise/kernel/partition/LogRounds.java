@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One partition as its {@link EngineWriter} sees it: what a round takes of it, and what became of
- * that. Under the lock of {@link LogStatus}.
+ * Connects one partition to its {@link EngineWriter}: supplies the batches for each write round and
+ * applies the result. The state is guarded by the lock of {@link LogStatus}.
  */
 final class LogRounds {
     private final PartitionLog log;
@@ -27,13 +27,15 @@ final class LogRounds {
     // Guarded by the lock.
     private boolean queued;
 
-    /** What is sequenced stays in the ring: the log goes from one engine to another. */
+    /** True while new batches are held in the ring for an engine change. */
     private boolean heldBack;
 
-    /** Why the open log must be opened anew, until the writer sees to it. */
+    /**
+     * A failure outside of a round that requires reopening the log, until the writer handles it.
+     */
     private @Nullable IOException failure;
 
-    /** The writer's list of what is to be written. */
+    /** The next entry in the writer's stack of partitions with unwritten batches. */
     @Nullable LogRounds nextDirty;
 
     LogRounds(PartitionLog log, PartitionContext context) {
@@ -42,9 +44,9 @@ final class LogRounds {
         this.status = log.status();
     }
 
-    // Under the lock.
+    // The following methods are called with the lock held.
 
-    /** Something was sequenced, or may be written again. */
+    /** Queues the partition for the writer's next round, unless its batches are being held. */
     void enqueue(EngineWriter target) {
         if (!heldBack) {
             enqueueAlways(target);
@@ -58,25 +60,30 @@ final class LogRounds {
         }
     }
 
-    /** A leadership begins: no failure of the one before counts. */
+    /**
+     * Resets the state for a new leader epoch, discarding any pending failure of the previous one.
+     */
     void begin(boolean holdsBack) {
         failure = null;
         heldBack = holdsBack;
     }
 
-    /** Whether what is sequenced stays in the ring. */
+    /** Sets whether new batches are held in the ring instead of being written. */
     void holdBack(boolean holds) {
         heldBack = holds;
     }
 
-    /** Everything below {@code end} has come further; whether the high watermark moved by that. */
+    /**
+     * Reports the progress of all offsets below {@code end} to the commit rule. Returns true if the
+     * high watermark advanced.
+     */
     boolean advance(long end, Progress progress, Durability asked) {
         return context.commitRule().commits(log, end, progress, asked) && status.advance(end);
     }
 
-    // The writer.
+    // The following methods are called by the writer.
 
-    /** Fills {@code run} with what is not written yet; false if there is nothing. */
+    /** Fills {@code run} with the unwritten batches. Returns false if there is nothing to write. */
     boolean gather(WriteRun run) {
         IOException failure = takeFailure();
         if (failure != null) {
@@ -124,7 +131,7 @@ final class LogRounds {
         }
     }
 
-    /** The operating system has the run. */
+    /** Called when the batches of {@code run} have been written to the operating system. */
     void flushed(WriteRun run, List<CallbackDispatcher> touched) {
         boolean advanced;
         status.lock.lock();
@@ -140,7 +147,7 @@ final class LogRounds {
         ended(advanced);
     }
 
-    /** The device has the run. */
+    /** Called when the batches of {@code run} have been forced to the storage device. */
     void forced(WriteRun run, List<CallbackDispatcher> touched) {
         boolean advanced;
         status.lock.lock();
@@ -177,7 +184,7 @@ final class LogRounds {
         }
     }
 
-    /** A round that held this log failed: it leads no more until it is opened again. */
+    /** Handles a failed round. The partition gives up leadership until it has been reopened. */
     void failed(Throwable cause, List<CallbackDispatcher> touched) {
         Refusal why =
                 log.cannotWrite("its storage failed. Try again; 'mortise status' shows the cause");
@@ -190,7 +197,7 @@ final class LogRounds {
                 status.phase = Phase.RECOVERING;
                 status.unavailable = why;
             }
-            // What level MEMORY acknowledged is kept, whatever the level is by now.
+            // Keep batches acknowledged at durability MEMORY, even if the level has changed.
             boolean keeps = status.highWatermark > status.writtenOffset;
             if (status.phase == Phase.CLOSING || !keeps) {
                 status.giveUpUnwritten(why);
@@ -202,13 +209,14 @@ final class LogRounds {
         context.scheduler().execute(() -> log.control().failed(why, wasProven));
     }
 
-    // Others.
+    // The following methods are called by other components.
 
     /**
-     * Everything below {@code end} is committed, which the {@link CommitRule} did not know when it
-     * was asked.
+     * Commits all offsets below {@code end}. Called by a {@link CommitRule} that commits
+     * asynchronously.
      *
-     * @param leaderEpoch under which it was appended: of an earlier one it says nothing
+     * @param leaderEpoch the epoch in which the batches were appended; a commit for an earlier
+     *     epoch is ignored
      */
     void committed(int leaderEpoch, long end) {
         List<CallbackDispatcher> touched = new ArrayList<>();
@@ -227,8 +235,8 @@ final class LogRounds {
     }
 
     /**
-     * The engine says, outside of a round, that {@code of} must be opened anew; the writer sees to
-     * it between two rounds.
+     * Reports that the log {@code of} failed outside of a round and must be reopened. The writer
+     * handles the failure between two rounds.
      */
     void failed(LogStorage of, IOException cause) {
         EngineWriter target;
@@ -247,7 +255,7 @@ final class LogRounds {
         target.wake();
     }
 
-    /** No round holds this log. */
+    /** Returns true if the partition is not queued for a round. */
     boolean isSettled() {
         status.lock.lock();
         try {

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a log knows beyond its batches, and when a picture of it goes to the state file. Guarded by
- * the partition's lock.
+ * Holds the producer, transaction and epoch state of a log, and decides when a snapshot of it is
+ * written to the state file. Guarded by the partition's lock.
  */
 final class LogState {
     private final long snapshotBytes;
@@ -30,17 +30,19 @@ final class LogState {
     private byte @Nullable [] snapshot;
     private long snapshotOffset;
 
-    /** A round failed: this knows batches that are gone. */
+    /** True after a failed round, when the state may cover batches that are not in the log. */
     private boolean damaged;
 
     /**
-     * @param snapshotBytes a picture is due after so many bytes
+     * Creates an empty state.
+     *
+     * @param snapshotBytes the number of appended bytes after which a snapshot is due
      */
     LogState(long snapshotBytes) {
         this.snapshotBytes = snapshotBytes;
     }
 
-    /** Takes what was found in the log. */
+    /** Replaces the state with the one recovered from the log. */
     void become(PartitionState found) {
         if (damaged) {
             found.producers().expectAgain(known.producers(), found.offset());
@@ -48,7 +50,7 @@ final class LogState {
         known = found;
     }
 
-    /** A new leadership begins with what is known now. */
+    /** Starts a new leader epoch with the current state. */
     void lead(int leaderEpoch, long endOffset) {
         known.epochs().begin(leaderEpoch, endOffset);
         bytesSinceSnapshot = 0;
@@ -56,19 +58,19 @@ final class LogState {
         damaged = false;
     }
 
-    /** What is known is not to be kept. */
+    /** Marks the state as unreliable, so that no snapshot of it is written. */
     void damage() {
         damaged = true;
         snapshot = null;
         bytesSinceSnapshot = 0;
     }
 
-    /** How the marker stands to what is known of its producer. */
+    /** Validates a transaction marker against the state of its producer. */
     Verdict judge(TransactionMarker marker, int transactionVersion) {
         return known.producers().judge(marker, transactionVersion);
     }
 
-    /** How the idempotent batch at {@code at} stands to what is known. */
+    /** Validates the idempotent batch at {@code at} against the state of its producer. */
     Verdict judge(ByteBuf batch, int at) {
         return known.producers()
                 .judge(
@@ -80,33 +82,36 @@ final class LogState {
                                 != 0);
     }
 
-    /** Where a producer's open transaction began; {@link ProducerState#NONE_OPEN} without one. */
+    /**
+     * Returns the first offset of a producer's open transaction, or {@link ProducerState#NONE_OPEN}
+     * if it has none.
+     */
     long openFrom(long producerId) {
         return known.producers().openFrom(producerId);
     }
 
-    /** The earlier batch, after the verdict DUPLICATE. */
+    /** Returns the original batch after the verdict {@code DUPLICATE}. */
     DuplicateBatch duplicate() {
         return known.producers().duplicate();
     }
 
-    /** Remembers the producer's batch at {@code at}, which is stamped. */
+    /** Updates the producer state with the batch at {@code at}, whose offsets are assigned. */
     void remember(ByteBuffer view, int at, long logAppendTimeMillis, long nowMillis) {
         known.remember(view, at, logAppendTimeMillis, nowMillis, true);
     }
 
-    /** Remembers the marker at {@code offset}. */
+    /** Updates the producer and transaction state with the marker at {@code offset}. */
     void remember(TransactionMarker marker, long offset, long nowMillis) {
         known.remember(marker, offset, nowMillis);
     }
 
-    /** Batches of that many bytes were placed from {@code baseOffset} on. */
+    /** Records an append of {@code bytes} that starts at {@code baseOffset}. */
     void placed(int leaderEpoch, long baseOffset, int bytes) {
         known.epochs().begin(leaderEpoch, baseOffset);
         bytesSinceSnapshot += bytes;
     }
 
-    /** Batches of that many bytes were found behind the state file. */
+    /** Counts replayed bytes, which the state file does not cover, towards the next snapshot. */
     void replayed(long bytes) {
         bytesSinceSnapshot += bytes;
     }
@@ -119,26 +124,26 @@ final class LogState {
         return known.transactions();
     }
 
-    /** As {@link Transactions#forget}. */
+    /** See {@link Transactions#forget}. */
     boolean forget(Set<Long> markerOffsets) {
         boolean forgot = known.transactions().forget(markerOffsets);
         if (forgot && snapshot != null) {
-            snapshot = null; // that one knows them still
+            snapshot = null; // the pending snapshot still contains these transactions
             wantPicture();
         }
         return forgot;
     }
 
-    /** Has a picture be due now. */
+    /** Makes a snapshot due immediately. */
     void wantPicture() {
         bytesSinceSnapshot = Math.max(bytesSinceSnapshot, snapshotBytes);
     }
 
     /**
-     * The producers that may come back, and where each was last, of what stays whatever happens.
+     * Returns the last durable batch of each known producer, which compaction must keep.
      *
-     * @param durableEnd what lies at or past it may be gone tomorrow, and the batch before be the
-     *     last
+     * @param durableEnd batches at or above this offset may still be lost, which would make an
+     *     earlier batch the producer's last
      */
     LastBatches lastBatches(long durableEnd) {
         var last = new LastBatches();
@@ -174,7 +179,7 @@ final class LogState {
         return known.epochs().endOf(epoch, logEndOffset);
     }
 
-    /** Whether {@link #picture} may have something to write. */
+    /** Returns true if {@link #picture} may return a snapshot. */
     boolean pictureDue(long durableOffset) {
         return snapshot == null
                 ? bytesSinceSnapshot >= snapshotBytes
@@ -182,9 +187,10 @@ final class LogState {
     }
 
     /**
-     * A picture whose batches are all durable; null if there is none (yet) that is worth writing.
+     * Returns an encoded snapshot to write, or null if none is due or if the batches that it covers
+     * are not all durable yet.
      *
-     * @param last whether the log is about to be closed
+     * @param last true if the log is about to be closed
      */
     byte @Nullable [] picture(boolean last, long endOffset, long durableOffset) {
         if (damaged) {

@@ -19,20 +19,22 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Where the log of one partition stands: its ends, who writes it, and what is known of it. All of
- * it changes under one lock that never covers I/O; what is volatile may be read without. Changed by
- * {@link Sequencer} as batches come, by {@link LogRounds} as they are written, and by {@link
- * LogLeadership} as the log is opened, moved and closed.
+ * The in-memory state of one partition: its offsets, its writer, and its producer and transaction
+ * state. Changes are guarded by one lock, which is never held during I/O. Volatile fields may be
+ * read without the lock.
+ *
+ * <p>{@link Sequencer} updates the state when batches are appended, {@link LogRounds} when they are
+ * written, and {@link LogLeadership} when the log is opened, changes engines or is closed.
  */
 final class LogStatus {
-    /** What may be done with the log. */
+    /** The lifecycle phase of the log. */
     enum Phase {
-        /** Not open: not yet, not any more, or for want of an engine. */
+        /** The log has not been opened yet, has been closed, or has no engine. */
         DOWN,
         LEADING,
-        /** A round failed; it is being opened again. */
+        /** The log is waiting to be opened, for example after a failed round. */
         RECOVERING,
-        /** Takes no more; what is sequenced is still written. */
+        /** The log refuses new appends, but sequenced batches are still written. */
         CLOSING
     }
 
@@ -52,7 +54,7 @@ final class LogStatus {
     /** The open log, or null while there is none. */
     volatile @Nullable LogStorage storage;
 
-    /** Why there is no open log. */
+    /** The refusal that requests receive while there is no open log. */
     volatile Refusal unavailable;
 
     // Guarded by the lock.
@@ -62,13 +64,13 @@ final class LogStatus {
     Phase phase = Phase.DOWN;
     @Nullable EngineWriter writer;
 
-    /** Offsets from here on are not given yet. */
+    /** The end of the reserved offsets. Offsets at or above it must not be assigned yet. */
     long offsetBound = Long.MAX_VALUE;
 
-    /** More offsets were asked for. */
+    /** True while a reservation of more offsets is in progress. */
     boolean reserving;
 
-    /** A round of this leadership reached what the topic asks for. */
+    /** True once a round in this leader epoch has reached the topic's durability level. */
     boolean proven;
 
     LogStatus(LogId id, String label, PartitionContext context, int leaderEpoch) {
@@ -86,7 +88,7 @@ final class LogStatus {
         this.unavailable = new Refusal(Reason.NOT_READY, label + " is being opened. Try again");
     }
 
-    // What others ask.
+    // Queries.
 
     EpochEnd endOf(int epoch) {
         lock.lock();
@@ -115,7 +117,10 @@ final class LogStatus {
         }
     }
 
-    /** Compaction leaves alone what lies at or past it: not durable, or in an open transaction. */
+    /**
+     * Returns the offset at which compaction must stop. Later records may be uncommitted, unwritten
+     * or part of an open transaction.
+     */
     long compactableEnd() {
         lock.lock();
         try {
@@ -125,7 +130,9 @@ final class LogStatus {
         }
     }
 
-    /** What lies here or later may still be read from memory as it was appended. */
+    /**
+     * Returns the first offset that readers may still get from the ring in its uncompacted form.
+     */
     long cachedFrom() {
         RingChunk[] now = ring.chunks();
         return now.length == 0 ? logEnd : Math.max(staleBelow, now[0].baseOffset);
@@ -140,7 +147,7 @@ final class LogStatus {
         }
     }
 
-    /** What the state file is to hold now; null for no change. See {@link LogState#picture}. */
+    /** Returns a snapshot for the state file, or null. See {@link LogState#picture}. */
     byte @Nullable [] picture(boolean last) {
         lock.lock();
         try {
@@ -150,7 +157,10 @@ final class LogStatus {
         }
     }
 
-    /** Bytes of batches that the state file does not know of; 0 while it cannot be written. */
+    /**
+     * Returns the bytes appended since the last snapshot, or 0 while no snapshot can be written
+     * because the partition is not the leader.
+     */
     long bytesToReplay() {
         lock.lock();
         try {
@@ -160,9 +170,9 @@ final class LogStatus {
         }
     }
 
-    // What others tell.
+    // Updates.
 
-    /** The opening read so many bytes behind the state file, and the next one would again. */
+    /** Records the bytes replayed at opening, which the next opening would have to replay again. */
     void replayed(long bytes) {
         lock.lock();
         try {
@@ -172,7 +182,7 @@ final class LogStatus {
         }
     }
 
-    /** As {@link Transactions#forget}. */
+    /** See {@link Transactions#forget}. */
     boolean forget(Set<Long> markerOffsets) {
         lock.lock();
         try {
@@ -182,7 +192,7 @@ final class LogStatus {
         }
     }
 
-    /** Has {@link #picture} give one as soon as all that is known is durable. */
+    /** Requests a snapshot, which {@link #picture} returns once its batches are durable. */
     void wantPicture() {
         lock.lock();
         try {
@@ -201,7 +211,7 @@ final class LogStatus {
         }
     }
 
-    /** What lies below {@code offset} is gone. */
+    /** Advances the log start offset after the records below {@code offset} were deleted. */
     void startAdvanced(long offset) {
         lock.lock();
         try {
@@ -228,7 +238,7 @@ final class LogStatus {
         }
     }
 
-    /** Offsets below may be given. */
+    /** Allows the offsets below {@code bound} to be assigned. */
     void reserved(long bound) {
         lock.lock();
         try {
@@ -239,7 +249,10 @@ final class LogStatus {
         }
     }
 
-    /** Drops {@code chunk} if it is the oldest and written. Not under another partition's lock. */
+    /**
+     * Evicts {@code chunk} if it is the oldest in the ring and fully written. The caller must not
+     * hold the lock of another partition.
+     */
     boolean giveUp(RingChunk chunk) {
         lock.lock();
         try {
@@ -249,9 +262,9 @@ final class LogStatus {
         }
     }
 
-    // Under the lock.
+    // The following methods are called with the lock held.
 
-    /** Whether that is past the high watermark, which it is from now on. */
+    /** Advances the high watermark to {@code offset}. Returns false if it was already that high. */
     boolean advance(long offset) {
         if (offset <= highWatermark) {
             return false;
@@ -261,12 +274,15 @@ final class LogStatus {
         return true;
     }
 
-    /** The start, the high watermark or a transaction moved. */
+    /**
+     * Recomputes the last stable offset after the start offset, the high watermark or a transaction
+     * has changed.
+     */
     void restable() {
         lastStable = state.transactions().lastStable(highWatermark, logStart);
     }
 
-    /** Begins anew where the engine ends. */
+    /** Resets the offsets to the engine's end offset and adopts the recovered state. */
     void startAt(long end, PartitionState found) {
         giveUpUnwritten(unavailable);
         state.become(found);
@@ -276,7 +292,9 @@ final class LogStatus {
         highWatermark = end;
     }
 
-    /** Whoever waits for what is not written hears {@code why}. */
+    /**
+     * Discards the unwritten batches, clears the ring and fails pending appends with {@code why}.
+     */
     void giveUpUnwritten(Refusal why) {
         lanes.fail(why);
         EngineWriter target = writer;

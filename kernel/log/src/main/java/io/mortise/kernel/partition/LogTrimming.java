@@ -18,8 +18,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Takes out of an open log what is not asked for any more: its oldest part, and what compaction
- * does without. As {@link LogControl} for threads, and under its lock.
+ * Removes data from an open log, by advancing its start offset or by replacing a range with its
+ * compacted form. Follows the threading rules of {@link LogControl} and changes the log under its
+ * lock.
  */
 final class LogTrimming {
     private static final Logger LOG = LoggerFactory.getLogger(LogTrimming.class);
@@ -36,16 +37,18 @@ final class LogTrimming {
     }
 
     /**
-     * Puts {@code batches} in the place of all from {@code from} to below {@code to}.
+     * Replaces the offsets from {@code from} (inclusive) to {@code to} (exclusive) with {@code
+     * batches}.
      *
-     * @param open what the range was read from
-     * @throws IllegalStateException if that is not open any more
+     * @param open the log from which the range was read
+     * @throws IllegalStateException if that log has since been closed or reopened
      */
     void replace(LogStorage open, long from, long to, List<ByteBuffer> batches) throws IOException {
         control.lock.lock();
         try {
             if (!open.equals(control.storage())) {
-                throw new IllegalStateException(log + " is closed or was opened again");
+                throw new IllegalStateException(
+                        log + " was closed or reopened before its batches could be replaced");
             }
             open.replace(from, to, batches);
         } catch (LogFailedException e) {
@@ -56,14 +59,21 @@ final class LogTrimming {
         }
     }
 
-    /** Null if everything below {@code offset} is gone for good. */
+    /**
+     * Permanently deletes the records below {@code offset}. Returns a refusal, or null on success.
+     */
     @Nullable Refusal advanceStart(long offset) {
         control.lock.lock();
         try {
             GenerationChain open = control.storage();
             return open == null ? log.unavailable() : advanceStart(open, offset);
         } catch (IOException e) {
-            LOG.error("{}: start cannot be advanced to {}", log, offset, e);
+            LOG.error(
+                    "{}: start cannot be advanced to offset {}, so older records may not have been"
+                            + " deleted",
+                    log,
+                    offset,
+                    e);
             return new Refusal(
                     Reason.STORAGE_FAILED,
                     log.label() + ": cannot delete records; the broker's log shows the cause");
@@ -79,11 +89,19 @@ final class LogTrimming {
         if (offset > log.highWatermark()) {
             return new Refusal(
                     Reason.OFFSET_OUT_OF_RANGE,
-                    log.label() + ": start " + offset + " is past the end " + log.highWatermark());
+                    log.label()
+                            + ": cannot delete the records below offset "
+                            + offset
+                            + " because the high watermark is "
+                            + log.highWatermark());
         }
         if (offset > open.endOffset()) {
             return new Refusal(
-                    Reason.BUSY, log.label() + ": offset " + offset + " is not written yet");
+                    Reason.BUSY,
+                    log.label()
+                            + ": cannot delete the records below offset "
+                            + offset
+                            + " because some are not written yet. Try again");
         }
         try {
             control.generations().drop(open, offset);
@@ -92,13 +110,16 @@ final class LogTrimming {
             log.rounds().failed(open, e);
             throw e;
         } finally {
-            log.startAdvanced(open.startOffset()); // a failure may come after the fact
+            // The start offset may have advanced even if the call failed.
+            log.startAdvanced(open.startOffset());
         }
         log.holds().passed(offset);
         return null;
     }
 
-    /** Lets go of what the topic's retention no longer asks for, once nobody needs it. */
+    /**
+     * Applies the topic's retention, and asks rescuing holds to copy the records that they need.
+     */
     void retain(long nowMillis) {
         long wanted = letGo(nowMillis);
         if (wanted > log.logStartOffset()) {
@@ -106,7 +127,10 @@ final class LogTrimming {
         }
     }
 
-    /** Lets go of as much of that as nobody needs now; returns where the log should start. */
+    /**
+     * Deletes the expired records that no hold protects. Returns the start offset that retention
+     * would choose without holds, or -1 if retention does not apply.
+     */
     long letGo(long nowMillis) {
         LogStorage open = log.storage();
         PartitionSettings settings = log.settings();
@@ -120,7 +144,7 @@ final class LogTrimming {
         if (offset > log.logStartOffset()) {
             Refusal refusal = advanceStart(offset);
             if (refusal == null) {
-                LOG.debug("{}: retention moved the start to {}", id, offset);
+                LOG.debug("Retention advanced the start offset of log {} to {}", id, offset);
             }
         }
         return wanted;
@@ -132,7 +156,7 @@ final class LogTrimming {
             try {
                 return overdue.newStart(open, log.settings(), start, end, nowMillis);
             } catch (IOException | RuntimeException e) {
-                LOG.debug("{}: cannot look for overdue records", id, e); // closed, or damaged
+                LOG.debug("Cannot scan log {} for expired records", id, e); // closed or damaged
                 return -1;
             }
         }

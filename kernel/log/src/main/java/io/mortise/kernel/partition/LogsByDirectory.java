@@ -17,7 +17,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Which logs lie in which directory, and what becomes of them with it. Any thread. */
+/**
+ * Maps directories to their partitions, and reopens engines and partitions when a directory returns
+ * to service. Thread-safe.
+ */
 final class LogsByDirectory implements Directories.Keeper {
     private final PartitionContext context;
     private final Collection<PartitionLog> logs;
@@ -26,8 +29,10 @@ final class LogsByDirectory implements Directories.Keeper {
     private final Consumer<HostedEngine> came;
 
     /**
-     * @param logs those that there are, always
-     * @param came told of each engine that was opened over a directory
+     * Creates the mapping.
+     *
+     * @param logs a live view of the host's logs
+     * @param came called for each engine instance that is opened in a directory
      */
     LogsByDirectory(
             PartitionContext context,
@@ -63,7 +68,10 @@ final class LogsByDirectory implements Directories.Keeper {
         return in(directory).size();
     }
 
-    /** What is out of service, and why, in plain words; partitions of no known directory, too. */
+    /**
+     * Describes each directory that is out of service and why, including directories that
+     * partitions refer to but that are no longer configured.
+     */
     List<String> outOfService() {
         Map<String, Integer> homeless = new TreeMap<>();
         for (PartitionLog log : logs) {
@@ -89,7 +97,7 @@ final class LogsByDirectory implements Directories.Keeper {
         return all;
     }
 
-    /** The partitions that are open, or to be opened, in a directory. */
+    /** Returns the partitions in a directory that are open or waiting to be opened. */
     List<Partition> in(LogDirectory directory) {
         List<Partition> kept = new ArrayList<>();
         String id = context.directories().idOf(directory);

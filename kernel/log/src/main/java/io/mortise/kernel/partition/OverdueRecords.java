@@ -12,32 +12,39 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Finds records past {@code retention.ms} that share an extent with younger ones. They may stay
- * {@code segment.ms} longer for those, but neither a trickle of new records nor one whose timestamp
- * cannot be right keeps them for ever. One thread at a time.
+ * Finds records older than {@code retention.ms} that share an extent with newer records. Such
+ * records may be kept for an additional {@code segment.ms}, but neither a slow stream of new
+ * records nor an invalid timestamp keeps them forever. Not thread-safe.
  */
 final class OverdueRecords {
     private static final int READ_BYTES = 256 << 10;
 
-    /** What the last look found overdue; it holds while the log starts in there. */
+    /**
+     * The start of the expired range found by the last scan. The result stays valid while the log
+     * starts within that range.
+     */
     private long overdueFrom = -1;
 
     private long overdueEnd = -1;
     private long retentionMillis;
 
-    /** Of the first record that stays; -1 while none is found that tells its time. */
+    /** The timestamp of the first retained record, or -1 if no valid timestamp has been found. */
     private long oldestMillis;
 
-    /** What lies below it and does not tell its time was there at {@link #undatedSince}. */
+    /**
+     * Records below this offset that have no valid timestamp already existed at {@link
+     * #undatedSince}.
+     */
     private long undatedEnd = -1;
 
     private long undatedSince;
 
     /**
-     * Where the log should start; at or below {@code start} for no change. May block.
+     * Returns the new start offset of the log; a value at or below {@code start} means no change.
+     * May block.
      *
-     * @param start nothing below it is looked at
-     * @param end nothing at or past it is looked at
+     * @param start the first offset to examine
+     * @param end the offset at which to stop (exclusive)
      */
     long newStart(
             LogStorage storage, PartitionSettings settings, long start, long end, long nowMillis)
@@ -90,12 +97,13 @@ final class OverdueRecords {
         }
     }
 
-    /** Whether a record was found that stays. */
+    /** Scans the batches of an offset range. Returns true if it finds one that must be retained. */
     private boolean lookInside(
             LogStorage storage, PartitionSettings settings, long from, long to, long nowMillis)
             throws IOException {
         long next = from;
-        int bytes = 1; // the first batch mostly says that nothing is due
+        // Read a single batch first, which usually shows that nothing has expired.
+        int bytes = 1;
         while (next < to) {
             try (LogSlice slice = storage.read(next, to, bytes)) {
                 for (LogSlice.Part part : slice.parts()) {
@@ -134,7 +142,10 @@ final class OverdueRecords {
         return false;
     }
 
-    /** Nothing behind what is overdue tells its time: that counts from when it was found. */
+    /**
+     * Handles the case that no record after the expired range has a valid timestamp. The age of
+     * those records counts from the time when they were first seen.
+     */
     private void undated(PartitionSettings settings, long end, long nowMillis) {
         if (undatedEnd > overdueEnd) {
             if (!due(undatedSince, settings, nowMillis)) {

@@ -12,10 +12,10 @@ import io.mortise.spi.runtime.Scheduler;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * What the partitions of one host share.
+ * The services and state shared by all partitions of one {@link LogHost}.
  *
- * @param files where their states are kept
- * @param budget decides whether a partition may remember more producers
+ * @param files the partition state folder
+ * @param budget decides whether a partition may track more producers
  */
 record PartitionContext(
         PartitionOptions options,

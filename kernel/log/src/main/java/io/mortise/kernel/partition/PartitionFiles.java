@@ -8,9 +8,9 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.runtime.FileLayer;
 
 /**
- * Names the small files of a partition: {@code <folder>/<topic id>-<partition>} and an ending. The
- * folder is 0 to 15, a hash of topic and partition, so that none holds the files of all. It never
- * changes: files are found by it.
+ * Names the small state files of a partition: {@code <folder>/<topic id>-<partition>} plus a
+ * suffix. The folder is a hash of the topic id and partition, from 0 to 15, which spreads the files
+ * over several folders. The hash must never change, because existing files are located by it.
  */
 final class PartitionFiles {
     private PartitionFiles() {}

@@ -27,9 +27,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * One partition: what others see of it. Appending is memory only and {@link Sequencer}'s; the
- * engine's writer takes it from the ring ({@link LogRounds}). Opening, closing and everything else
- * that may block is {@link LogControl}'s.
+ * The implementation of a partition that the rest of the broker uses. {@link Sequencer} appends to
+ * the ring in memory, and the engine's writer takes the batches from there through {@link
+ * LogRounds}. {@link LogControl} handles opening, closing and the other lifecycle operations that
+ * may block.
  */
 final class PartitionLog implements TransactionalPartition, ReclaimablePartition, UnwatchedReads {
     private final PartitionContext context;
@@ -71,7 +72,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         this.trimming = new LogTrimming(this);
     }
 
-    // What it is.
+    // Identity and state.
 
     /** Names the partition in messages for clients and operators. */
     String label() {
@@ -155,7 +156,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
                 bytes(link.log()));
     }
 
-    /** Bytes that one engine keeps of it. */
+    /** Returns the number of bytes that one engine stores for this partition. */
     long sizeInBytes(String engine) {
         return generations().stream()
                 .filter(it -> it.engine().equals(engine))
@@ -209,12 +210,14 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         settings = changed;
     }
 
-    /** Id of the directory that keeps it; null until that is settled. */
+    /**
+     * Returns the id of the directory that stores the partition, or null until it is determined.
+     */
     @Nullable String directoryId() {
         return directoryId;
     }
 
-    /** Settles which directory keeps it. May block. */
+    /** Determines the directory that stores the partition and returns its id. May block. */
     String place(
             Placements placements,
             List<io.mortise.kernel.partition.Generation> of,
@@ -232,12 +235,12 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         }
     }
 
-    /** The open log, or null while there is none. */
+    /** Returns the open log, or null while there is none. */
     @Nullable LogStorage storage() {
         return status.storage;
     }
 
-    /** Why there is no open log. */
+    /** Returns the refusal that requests receive while there is no open log. */
     Refusal unavailable() {
         return status.unavailable;
     }
@@ -452,17 +455,18 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         return true;
     }
 
-    /** Everything below is gone. */
+    /** Advances the log start offset and notifies listeners after records were deleted. */
     void startAdvanced(long offset) {
         status.startAdvanced(offset);
         moved();
     }
 
-    /** The engine has dropped everything below, to make room. */
+    /** Called when an engine has deleted a generation's records below an offset to free space. */
     void trimmed(int generation, long offset) {
         if (status.storage instanceof GenerationChain chain
                 && chain.links().getFirst().generation().number() != generation) {
-            return; // the partition starts before that
+            // An older generation still determines the partition's start offset.
+            return;
         }
         context.metrics().trimmedOffsets.add(Math.max(0, offset - logStartOffset()));
         startAdvanced(offset);
@@ -475,12 +479,18 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         return holds.add(offset, policy, holder);
     }
 
-    /** An end or the leadership moved. Under no lock. */
+    /**
+     * Notifies listeners that an offset or the leadership has changed. Must be called without
+     * holding a lock.
+     */
     void moved() {
         listeners.signal();
     }
 
-    /** An append ends at {@code offset}. Under no lock. */
+    /**
+     * Notifies listeners of an append that ends at {@code offset}. Must be called without holding a
+     * lock.
+     */
     void appended(long offset) {
         if (highWatermark() >= offset) {
             listeners.signal();

@@ -12,7 +12,7 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** What all partitions count together. */
+/** The metrics that are aggregated over all partitions. */
 final class PartitionMetrics implements AutoCloseable {
     final Counter appends;
     final Counter appendedBytes;
@@ -21,14 +21,14 @@ final class PartitionMetrics implements AutoCloseable {
     final Counter reopenings;
 
     /**
-     * Bytes of acknowledged batches that an engine did not find again; anything but 0 is a loss.
+     * Acknowledged offsets that an engine no longer had after a failure. Any count means data loss.
      */
     final Counter lostOffsets;
 
     final Counter overtakenHolds;
     final Counter trimmedOffsets;
 
-    /** Partitions that went on with another engine. */
+    /** The number of times that a partition has moved to another engine. */
     final Counter generations;
 
     final Counter compactions;

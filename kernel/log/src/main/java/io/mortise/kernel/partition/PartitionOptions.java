@@ -4,23 +4,25 @@
 package io.mortise.kernel.partition;
 
 /**
- * Bounds and intervals of all partitions of a host.
+ * The limits and intervals for all partitions of a {@link LogHost}.
  *
- * @param ringBytes memory of all rings together
- * @param unwrittenBytes of one engine in one directory: what is sequenced but not written yet; past
- *     it appends are refused as BUSY
- * @param smallestChunkBytes of the first chunk of a ring
- * @param largestChunkBytes of the chunks of a busy ring
- * @param idleNanos a chunk that nothing was added to for so long is given up
- * @param snapshotBytes a partition's state is written to its file after so many bytes
- * @param producerExpiryMillis producers that were silent for so long are forgotten
- * @param retentionNanos between two looks at what retention lets go
- * @param compactionNanos between two looks at what can be compacted
- * @param compactionMapBytes memory for the keys that one compaction takes in
- * @param reopenTries how often a failed log is opened again before an operator is asked for; it is
- *     tried on all the same
- * @param reopenDelayNanos before the second try; doubles up to 100 times that
- * @param maxDecompressedBytes of one batch that a look-up by timestamp has to open
+ * @param ringBytes the total memory of all rings
+ * @param unwrittenBytes the maximum of sequenced but unwritten bytes per engine and directory;
+ *     further appends are refused with {@code BUSY}
+ * @param smallestChunkBytes the size of the first chunk of a ring
+ * @param largestChunkBytes the size to which the chunks of a busy ring grow
+ * @param idleNanos the time without appends after which a chunk is evicted
+ * @param snapshotBytes the number of appended bytes after which a partition writes its state file
+ * @param producerExpiryMillis the time of inactivity after which a producer's state expires
+ * @param retentionNanos the interval between retention checks
+ * @param compactionNanos the interval between compaction checks
+ * @param compactionMapBytes the memory limit for the key map of one compaction
+ * @param reopenTries the number of failed attempts to open a log after which the failure is
+ *     reported as needing an operator; the attempts continue
+ * @param reopenDelayNanos the delay before the second attempt; it doubles with each failure, up to
+ *     100 times this value
+ * @param maxDecompressedBytes the maximum decompressed size of a batch in a search by timestamp or
+ *     a compaction
  */
 public record PartitionOptions(
         long ringBytes,
@@ -41,15 +43,21 @@ public record PartitionOptions(
     public PartitionOptions {
         if (unwrittenBytes > ringBytes) {
             throw new IllegalArgumentException(
-                    "unwritten bytes " + unwrittenBytes + " exceed the ring's " + ringBytes);
+                    "the limit on unwritten bytes ("
+                            + unwrittenBytes
+                            + ") must not exceed the ring size of "
+                            + ringBytes);
         }
         if (smallestChunkBytes < 1 || smallestChunkBytes > largestChunkBytes) {
             throw new IllegalArgumentException(
-                    "chunk bytes " + smallestChunkBytes + " to " + largestChunkBytes);
+                    "the smallest chunk size ("
+                            + smallestChunkBytes
+                            + ") must be between 1 and the largest chunk size of "
+                            + largestChunkBytes);
         }
     }
 
-    /** What mortise.yaml leaves unsaid. */
+    /** Returns the defaults for settings that mortise.yaml does not specify. */
     public static PartitionOptions defaults() {
         return new PartitionOptions(
                 64L << 20,
@@ -67,7 +75,7 @@ public record PartitionOptions(
                 64 << 20);
     }
 
-    /** The same with other memory bounds. */
+    /** Returns a copy with different limits on ring memory and unwritten bytes. */
     public PartitionOptions withRing(long ring, long unwritten) {
         return new PartitionOptions(
                 ring,
@@ -85,7 +93,7 @@ public record PartitionOptions(
                 maxDecompressedBytes);
     }
 
-    /** The same with another interval between snapshots of a partition's state. */
+    /** Returns a copy with a different number of bytes between state snapshots. */
     public PartitionOptions withSnapshotBytes(long bytes) {
         return new PartitionOptions(
                 ringBytes,
@@ -103,7 +111,7 @@ public record PartitionOptions(
                 maxDecompressedBytes);
     }
 
-    /** The same with other times. */
+    /** Returns a copy with a different producer expiry and retention and compaction intervals. */
     public PartitionOptions withIntervals(
             long expiryMillis, long betweenRetentionsNanos, long betweenCompactionsNanos) {
         return new PartitionOptions(
@@ -122,7 +130,7 @@ public record PartitionOptions(
                 maxDecompressedBytes);
     }
 
-    /** The same with another bound on the keys that one compaction takes in. */
+    /** Returns a copy with a different memory limit for the key map of a compaction. */
     public PartitionOptions withCompactionMapBytes(long bytes) {
         return new PartitionOptions(
                 ringBytes,

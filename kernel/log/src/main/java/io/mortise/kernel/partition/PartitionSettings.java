@@ -10,20 +10,21 @@ import io.mortise.spi.storage.LogConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configs of a topic that its partitions go by.
+ * The topic settings that a partition uses.
  *
- * @param generation counts the changes of engine
- * @param engine name of the storage engine
- * @param maxBatchBytes of a client's record batch
- * @param maxPayloadBytes of a message that the broker wrote into a batch
- * @param logAppendTime whether timestamps are the broker's
- * @param timestampAfterMaxMillis how far timestamps may lie in the future
- * @param retentionMillis -1: for ever
- * @param retentionBytes of one partition; -1: no bound
- * @param retentionRecords of one partition; -1: no bound
- * @param segmentMillis how long records past their retention may stay for younger ones
- * @param delete whether retention applies
- * @param compact null: not at all
+ * @param generation the number of times that the topic has changed its storage engine
+ * @param engine the name of the storage engine
+ * @param maxBatchBytes the maximum size of a record batch from a client
+ * @param maxPayloadBytes the maximum payload of a message in a batch built by the broker
+ * @param logAppendTime true if the broker sets the timestamps
+ * @param timestampAfterMaxMillis how far in the future a valid timestamp may be
+ * @param retentionMillis the maximum age of records, or -1 for no limit
+ * @param retentionBytes the maximum size of one partition, or -1 for no limit
+ * @param retentionRecords the maximum number of records in one partition, or -1 for no limit
+ * @param segmentMillis how much longer expired records may be kept if they share an extent with
+ *     newer records
+ * @param delete true if retention applies
+ * @param compact the compaction settings, or null if the topic is not compacted
  */
 record PartitionSettings(
         int generation,
@@ -42,7 +43,7 @@ record PartitionSettings(
         @Nullable CompactionSettings compact) {
     private static final String MAX_MESSAGE_BYTES = "max.message.bytes";
 
-    /** The most that a topic can ask for. */
+    /** The largest message size that a topic can be configured with. */
     private static final int MOST_BYTES = 100 << 20;
 
     static PartitionSettings of(Topic topic) {
@@ -66,7 +67,8 @@ record PartitionSettings(
     }
 
     /**
-     * Protocols have limits of their own: the topic's counts for them only where somebody chose it.
+     * Returns the payload limit for batches built by the broker. Protocols have their own limits,
+     * so the topic's limit applies only if it was configured explicitly.
      */
     private static int maxPayloadBytes(Topic topic) {
         boolean chosen =
@@ -76,7 +78,7 @@ record PartitionSettings(
         return chosen ? Integer.parseInt(topic.config(MAX_MESSAGE_BYTES)) : MOST_BYTES;
     }
 
-    /** What a partition consisted of at first. */
+    /** Returns the generation in which a partition was created. */
     static Generation first(Topic topic, int partition) {
         int first = topic instanceof GenerationalTopic it ? it.firstGeneration(partition) : 0;
         return new Generation(first, engine(topic, first), 0);
@@ -88,7 +90,7 @@ record PartitionSettings(
                 : topic.config("storage.engine");
     }
 
-    /** Whether a record may have been written at that time. */
+    /** Returns true if a record timestamp is valid: not negative and not too far in the future. */
     boolean credible(long timestampMillis, long nowMillis) {
         return timestampMillis >= 0 && timestampMillis - nowMillis <= timestampAfterMaxMillis;
     }

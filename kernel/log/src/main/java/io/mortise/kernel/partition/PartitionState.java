@@ -9,9 +9,9 @@ import io.mortise.spi.record.BatchHeader;
 import java.nio.ByteBuffer;
 
 /**
- * What a partition knows beyond its batches, as it was when the log ended at {@code offset}.
+ * The epoch, producer and transaction state of a partition at a given log end offset.
  *
- * @param offset batches from here on are to be replayed
+ * @param offset the first offset that the state does not cover, where a replay starts
  */
 record PartitionState(
         long offset, EpochHistory epochs, ProducerStates producers, Transactions transactions) {
@@ -21,9 +21,9 @@ record PartitionState(
     }
 
     /**
-     * A stamped data batch of a producer is in the log.
+     * Updates the state with a producer's data batch, whose offsets are assigned.
      *
-     * @param whole as in {@link ProducerStates#remember}
+     * @param whole see {@link ProducerStates#remember}
      */
     void remember(
             ByteBuffer batch, int at, long logAppendTimeMillis, long nowMillis, boolean whole) {
@@ -47,7 +47,7 @@ record PartitionState(
         }
     }
 
-    /** A marker is in the log. */
+    /** Updates the state with the transaction marker at {@code offset}. */
     void remember(TransactionMarker marker, long offset, long nowMillis) {
         long began = producers.remember(marker, nowMillis);
         if (began != ProducerState.NONE_OPEN) {
@@ -55,7 +55,10 @@ record PartitionState(
         }
     }
 
-    /** Takes a picture that later changes do not touch. The partition's lock. */
+    /**
+     * Serializes a snapshot that is independent of later changes. The caller must hold the
+     * partition's lock.
+     */
     byte[] encode() {
         var target =
                 ByteBuffer.allocate(
@@ -70,7 +73,7 @@ record PartitionState(
         return target.array();
     }
 
-    /** The offset of what {@link #encode} made. */
+    /** Returns the offset of a snapshot produced by {@link #encode}. */
     static long offset(byte[] encoded) {
         return ByteBuffer.wrap(encoded).getLong();
     }

@@ -14,9 +14,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Says which log directory keeps a partition: the directory's id, in the one of its {@link
- * PartitionFiles} that ends in {@code .place} and has the magic {@code MPPD}. What the data
- * directory keeps has none. One thread at a time; may block.
+ * Stores the id of a partition's log directory in one of its {@link PartitionFiles}, with the
+ * suffix {@code .place} and the magic {@code MPPD}. Partitions in the data directory have no such
+ * file. Not thread-safe; the methods may block.
  */
 public final class PlaceFile {
     private static final int MAGIC = 0x4D505044;
@@ -25,7 +25,9 @@ public final class PlaceFile {
     private final SmallFile file;
 
     /**
-     * @param states of partitions, in the data directory
+     * Creates a handle for the file of one partition.
+     *
+     * @param states the partition state folder of the data directory
      */
     public PlaceFile(FileLayer states, LogId id) {
         this.file = PartitionFiles.file(states, id, ".place", MAGIC, VERSION);
@@ -39,13 +41,13 @@ public final class PlaceFile {
         return file.exists();
     }
 
-    /** The directory's id; null if there is none or it is damaged. */
+    /** Returns the directory id, or null if the file is missing or damaged. */
     @Nullable String read() throws IOException {
         ByteBuffer body = file.read();
         return body == null ? null : StandardCharsets.UTF_8.decode(body).toString();
     }
 
-    /** Durable when this returns. */
+    /** Writes the directory id. It is durable when this method returns. */
     public void write(String directoryId) throws IOException {
         file.write(directoryId.getBytes(StandardCharsets.UTF_8));
     }

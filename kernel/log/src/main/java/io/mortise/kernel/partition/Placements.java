@@ -18,9 +18,9 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which directory keeps a partition. A new one goes where the fewest partitions are, of the
- * directories that are in service, and stays there for good; internal topics are always in the data
- * directory, beside the metadata. Any thread; may block.
+ * Assigns partitions to directories. A new partition is placed in the in-service directory with the
+ * fewest partitions and never moves. Internal topics are always stored in the data directory, with
+ * the metadata. Thread-safe; may block.
  */
 final class Placements {
     private static final Logger LOG = LoggerFactory.getLogger(Placements.class);
@@ -29,7 +29,7 @@ final class Placements {
     private final HostedEngines engines;
     private final Map<LogId, String> known = new ConcurrentHashMap<>();
 
-    /** Partitions of clients by directory. Guarded by itself. */
+    /** The number of partitions of non-internal topics, by directory id. Guarded by itself. */
     private final Map<String, Integer> counts = new HashMap<>();
 
     Placements(PartitionContext context, HostedEngines engines) {
@@ -38,11 +38,12 @@ final class Placements {
     }
 
     /**
-     * The id of the directory that keeps it from now on; durable. One call per partition at a time.
+     * Returns the id of a partition's directory, choosing one and recording it durably if the
+     * partition is new. Calls for the same partition must not overlap.
      *
-     * @param of the logs that it consists of
-     * @param primary one of its engines over the data directory
-     * @throws IOException it cannot be told or noted
+     * @param of the generations of the partition
+     * @param primary the data directory's instance of one of the partition's engines
+     * @throws IOException if the directory cannot be determined or recorded
      */
     String place(PartitionLog log, List<Generation> of, HostedEngine primary) throws IOException {
         LogId id = log.logId();
@@ -103,7 +104,10 @@ final class Placements {
         }
     }
 
-    /** What is noted of a partition, or else where its log is; null if it is new. */
+    /**
+     * Returns the directory id recorded for a partition, or else that of the directory in which its
+     * log is found. Returns null if the partition is new.
+     */
     private @Nullable String remembered(LogId id, List<Generation> of) throws IOException {
         PlaceFile file = file(id);
         String noted = file.read();
@@ -114,7 +118,11 @@ final class Placements {
         if (found != null) {
             String at = Objects.requireNonNull(found.directory().id());
             if (!found.directory().isPrimary()) {
-                LOG.warn("{}: found in {}, which was not noted", id, found.directory());
+                LOG.warn(
+                        "Found log {} in directory {} without a valid placement file; rewriting"
+                                + " that file",
+                        id,
+                        found.directory());
                 file.write(at);
             }
             return at;
@@ -123,8 +131,9 @@ final class Placements {
             throw new IOException(
                     "partitions/"
                             + file.path()
-                            + " of the data directory, which says where the log is, is damaged,"
-                            + " and no directory in service has it; it is looked for again");
+                            + " in the data directory, which records the log's directory, is"
+                            + " damaged, and no directory in service contains the log; the search"
+                            + " will be retried");
         }
         return null;
     }
@@ -142,7 +151,7 @@ final class Placements {
         return null;
     }
 
-    /** Where a partition is noted to be, though its engine may be absent. */
+    /** Returns the directory id recorded for a partition, even if its engine is not running. */
     String noted(LogId id) throws IOException {
         String at = known.get(id);
         if (at == null && !context.directories().onlyPrimary()) {
@@ -151,7 +160,7 @@ final class Placements {
         return at == null ? LogDirectory.PRIMARY : at;
     }
 
-    /** The partition is deleted. */
+    /** Removes the assignment of a deleted partition. */
     void forget(PartitionLog log) {
         String at = known.remove(log.logId());
         if (at != null && !log.topic().internal()) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/** One idempotent producer: its epoch and its last five batches, as in Apache Kafka. */
+/** The state of one idempotent producer: its epoch and last five batches, as in Apache Kafka. */
 final class ProducerState {
     private static final int REMEMBERED = 5;
 
@@ -23,16 +23,16 @@ final class ProducerState {
                     + Byte.BYTES
                     + REMEMBERED * (2 * Integer.BYTES + 2 * Long.BYTES);
 
-    /** No transaction is open. */
+    /** Indicates that the producer has no open transaction. */
     static final long NONE_OPEN = -1;
 
-    /** Of a batch that carries none: the broker's own on behalf of a transaction. */
+    /** The sequence number of a batch that has none, which the broker writes for a transaction. */
     private static final int NO_SEQUENCE = -1;
 
-    /** Of a batch without records, which only says what comes next. */
+    /** The offset delta of a placeholder entry that only sets the next expected sequence number. */
     private static final int EMPTY = -1;
 
-    /** Beside the count in its byte. */
+    /** The flag for {@link #joinedLate}, which is encoded in the same byte as the batch count. */
     private static final int JOINED_LATE = 0x80;
 
     private short epoch;
@@ -40,7 +40,7 @@ final class ProducerState {
     private long openFrom = NONE_OPEN;
     private long lastUseMillis;
 
-    /** Newest last. */
+    /** The last sequence number of each remembered batch, oldest first. */
     private final int[] lastSequences = new int[REMEMBERED];
 
     private final int[] deltas = new int[REMEMBERED];
@@ -49,8 +49,8 @@ final class ProducerState {
     private int count;
 
     /**
-     * The first batch known was not the producer's first: what it sent before may never have been
-     * placed.
+     * True if the first known batch was not the producer's first, so its earlier batches may never
+     * have been appended.
      */
     private boolean joinedLate;
 
@@ -66,7 +66,7 @@ final class ProducerState {
         return epoch;
     }
 
-    /** First offset of the open transaction; {@link #NONE_OPEN} if there is none. */
+    /** Returns the first offset of the open transaction, or {@link #NONE_OPEN} if there is none. */
     long openFrom() {
         return openFrom;
     }
@@ -81,8 +81,8 @@ final class ProducerState {
     }
 
     /**
-     * Last offset of its last batch below {@code end}; -1 if only markers are known, {@link
-     * LastBatches#ANY} if all that is remembered lies past it.
+     * Returns the last offset of the producer's latest batch below {@code end}. Returns -1 if only
+     * markers are known, and {@link LastBatches#ANY} if no remembered batch is below {@code end}.
      */
     long lastOffsetBelow(long end) {
         for (int i = count - 1; i >= 0; i--) {
@@ -94,10 +94,10 @@ final class ProducerState {
     }
 
     /**
-     * Judges a marker.
+     * Validates the epochs of a transaction marker.
      *
-     * @param transactionVersion from 2 on each transaction has an epoch of its own, which its
-     *     marker has raised (KIP-890)
+     * @param transactionVersion the transaction protocol version; from version 2, each marker
+     *     increments the producer epoch, so every transaction has its own epoch (KIP-890)
      */
     Verdict judge(short markerEpoch, int coordinator, int transactionVersion) {
         boolean raises = transactionVersion >= 2;
@@ -109,7 +109,7 @@ final class ProducerState {
         return coordinator < coordinatorEpoch ? Verdict.COORDINATOR_FENCED : Verdict.IN_ORDER;
     }
 
-    /** The transaction is over. */
+    /** Ends the open transaction and adopts the epochs of its marker. */
     void end(short markerEpoch, int coordinator, long nowMillis) {
         enter(markerEpoch);
         coordinatorEpoch = coordinator;
@@ -125,14 +125,17 @@ final class ProducerState {
         }
     }
 
-    /** Whatever is sent again from before the first batch known is taken for lost, not placed. */
+    /**
+     * Marks the producer's earlier history as unknown. A retry of a batch older than those
+     * remembered is then treated as lost instead of as a duplicate.
+     */
     void joinLate() {
         joinedLate = true;
     }
 
     /**
-     * What to expect of this producer where all from {@code end} on is gone: the first batch that
-     * is. Null if that is not known.
+     * Returns the state to use after all batches from {@code end} onwards were lost, which expects
+     * the first lost batch next. Returns null if no remembered batch was lost.
      */
     @Nullable ProducerState withoutBatchesFrom(long end) {
         for (int i = 0; i < count; i++) {
@@ -187,7 +190,7 @@ final class ProducerState {
         return joinedLate ? Verdict.UNKNOWN : Verdict.FORGOTTEN_DUPLICATE;
     }
 
-    /** Sequence numbers go from 2^31 - 1 to 0. */
+    /** Adds to a sequence number, wrapping from 2^31 - 1 to 0. */
     private static int sequenceAfter(int sequence, int steps) {
         return (sequence + steps) & Integer.MAX_VALUE;
     }

@@ -14,26 +14,26 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * What is remembered of idempotent producers (KIP-98): their epoch and last five batches. Guarded
- * by the partition's lock.
+ * The state of a partition's idempotent producers (KIP-98): the epoch and last five batches of
+ * each. Guarded by the partition's lock.
  */
 final class ProducerStates {
-    /** How a batch stands to what is known of its producer. */
+    /** The result of validating a batch against the state of its producer. */
     enum Verdict {
         IN_ORDER,
-        /** One of the batches remembered: {@link #duplicate} has it. */
+        /** A retry of a remembered batch, which {@link #duplicate} returns. */
         DUPLICATE,
-        /** Sent before, but older than what is remembered. */
+        /** A retry of a batch that is older than all remembered batches. */
         FORGOTTEN_DUPLICATE,
         OUT_OF_ORDER,
         FENCED,
-        /** Outside of the transaction that is open. */
+        /** The batch is not part of the producer's open transaction. */
         NOT_TRANSACTIONAL,
         COORDINATOR_FENCED,
-        /** Sent before the first batch that is known of a producer, and perhaps never placed. */
+        /** The batch precedes the producer's first known batch and may never have been appended. */
         UNKNOWN;
 
-        /** Why such a batch is refused. */
+        /** Returns the refusal reason for this verdict. */
         Reason reason() {
             return switch (this) {
                 case FORGOTTEN_DUPLICATE -> Reason.DUPLICATE_SEQUENCE;
@@ -42,12 +42,14 @@ final class ProducerStates {
                 case UNKNOWN -> Reason.UNKNOWN_PRODUCER;
                 case NOT_TRANSACTIONAL -> Reason.INVALID_TRANSACTION;
                 case COORDINATOR_FENCED -> Reason.FENCED_COORDINATOR;
-                case IN_ORDER, DUPLICATE -> throw new IllegalStateException(this + " is placed");
+                case IN_ORDER, DUPLICATE ->
+                        throw new IllegalStateException(
+                                this + " is not a reason to refuse a batch");
             };
         }
     }
 
-    /** Beyond this number, the producers that were silent longest expire early. */
+    /** Beyond this number, the producers that have been inactive longest expire early. */
     static final int MAX_PRODUCERS = 100_000;
 
     private static final int EXPIRED_AT_ONCE = MAX_PRODUCERS / 10;
@@ -56,8 +58,9 @@ final class ProducerStates {
     private final DuplicateBatch duplicate = new DuplicateBatch();
 
     /**
-     * Judges a batch; changes nothing. A producer that is not known may begin anywhere, as in
-     * Apache Kafka: it was forgotten, or the topic is another one of that name.
+     * Validates a batch without changing the producer's state. As in Apache Kafka, an unknown
+     * producer may start at any sequence number, because its state may have expired or the topic
+     * may have been recreated.
      */
     Verdict judge(
             long producerId,
@@ -74,7 +77,7 @@ final class ProducerStates {
         return verdict == Verdict.IN_ORDER && outside ? Verdict.NOT_TRANSACTIONAL : verdict;
     }
 
-    /** Judges a marker; changes nothing. */
+    /** Validates a transaction marker without changing the producer's state. */
     Verdict judge(TransactionMarker marker, int transactionVersion) {
         ProducerState state = producers.get(marker.producerId());
         return state == null
@@ -83,22 +86,29 @@ final class ProducerStates {
                         marker.producerEpoch(), marker.coordinatorEpoch(), transactionVersion);
     }
 
-    /** Where a producer's open transaction began; {@link ProducerState#NONE_OPEN} without one. */
+    /**
+     * Returns the first offset of a producer's open transaction, or {@link ProducerState#NONE_OPEN}
+     * if it has none.
+     */
     long openFrom(long producerId) {
         ProducerState state = producers.get(producerId);
         return state == null ? ProducerState.NONE_OPEN : state.openFrom();
     }
 
-    /** The earlier batch, after the verdict DUPLICATE; valid until the next call. */
+    /**
+     * Returns the original batch after the verdict {@code DUPLICATE}. The result is valid until the
+     * next validation.
+     */
     DuplicateBatch duplicate() {
         return duplicate;
     }
 
     /**
-     * Remembers a batch that is in the log.
+     * Updates the state with a batch that is in the log.
      *
-     * @param whole whether batches that this producer placed before would be known
-     * @return its producer
+     * @param whole true if any earlier batches of this producer would be known, false if compaction
+     *     may have removed them
+     * @return the state of the batch's producer
      */
     ProducerState remember(
             long producerId,
@@ -129,9 +139,10 @@ final class ProducerStates {
     }
 
     /**
-     * Remembers a marker that is in the log.
+     * Updates the state with a transaction marker that is in the log.
      *
-     * @return where the transaction began; {@link ProducerState#NONE_OPEN} if there was none
+     * @return the first offset of the transaction, or {@link ProducerState#NONE_OPEN} if none was
+     *     open
      */
     long remember(TransactionMarker marker, long nowMillis) {
         ProducerState state = producers.get(marker.producerId());
@@ -146,10 +157,12 @@ final class ProducerStates {
     }
 
     /**
-     * Of producers all of whose batches are gone since {@code before}, expects the first of these
-     * again: one that is on its way must not overtake them.
+     * Restores the expected sequence numbers of producers that lost all their batches in a failed
+     * round. Such a producer must resend its first lost batch, so that a later batch in flight
+     * cannot overtake it.
      *
-     * @param end of what is left of the log
+     * @param before the producer states before the failure
+     * @param end the end offset of the log after the failure
      */
     void expectAgain(ProducerStates before, long end) {
         before.each(
@@ -161,7 +174,7 @@ final class ProducerStates {
                 });
     }
 
-    /** Shows each producer. */
+    /** Calls {@code visitor} with the id and state of each producer. */
     void each(BiConsumer<Long, ProducerState> visitor) {
         for (var entry : producers.entries()) {
             visitor.accept(entry.key(), entry.value());
@@ -169,7 +182,8 @@ final class ProducerStates {
     }
 
     /**
-     * Forgets producers that were last heard of before {@code millis} and have no transaction open.
+     * Removes the producers that were last active before {@code millis} and have no open
+     * transaction.
      */
     void expire(long millis) {
         Iterator<ProducerState> states = producers.values().iterator();
@@ -182,11 +196,12 @@ final class ProducerStates {
     }
 
     private void makeRoom() {
-        // The second test bounds the sorting if open transactions keep the number high.
+        // The second condition limits how often this sorts if open transactions keep the count
+        // high.
         if (producers.size() < MAX_PRODUCERS || producers.size() % EXPIRED_AT_ONCE != 0) {
             return;
         }
-        // After a replay all were last used at the same time, and the offset decides.
+        // After a replay, all producers have the same last-use time, so the offset breaks ties.
         Comparator<ProducerState> bySilence =
                 Comparator.comparingLong(ProducerState::lastUseMillis)
                         .thenComparingLong(it -> it.lastOffsetBelow(Long.MAX_VALUE));
@@ -227,7 +242,7 @@ final class ProducerStates {
         return states;
     }
 
-    /** Where a duplicate's first sending went. */
+    /** The offsets and log append time of the original batch that a duplicate repeats. */
     static final class DuplicateBatch {
         long baseOffset;
         long endOffset;

@@ -13,9 +13,10 @@ import java.util.List;
 /** A partition whose records can be deleted before its retention ends. */
 public interface ReclaimablePartition extends Partition {
     /**
-     * Sets what runs at each {@link #read} and {@link #readCached}, on the reader's thread.
+     * Sets a callback that runs on the reader's thread for each {@link #read} and {@link
+     * #readCached}.
      *
-     * @param watcher null for nothing
+     * @param watcher the callback, or null to remove it
      */
     void watchReads(@Nullable Runnable watcher);
 

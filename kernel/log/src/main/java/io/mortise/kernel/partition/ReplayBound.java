@@ -7,15 +7,18 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Bounds what a start after a crash replays of all logs together. Each log writes its state file
- * after {@link PartitionOptions#snapshotBytes}, which alone would leave a thousand times as much to
- * be read for a thousand partitions. One thread at a time; may block.
+ * Limits the total amount of log data that is replayed after a crash. Each log writes its state
+ * file after {@link PartitionOptions#snapshotBytes}, but with that rule alone, the total would grow
+ * with the number of partitions. Not thread-safe; may block.
  */
 final class ReplayBound {
-    /** All logs together may have as much to replay as so many single ones. */
+    /** The limit for all logs together, as a multiple of the limit for one log. */
     private static final int LOGS = 8;
 
-    /** A state file costs two forces, which the writers of the same disk feel. */
+    /**
+     * The maximum number of state files per pass. Each costs two forces, which slow down the
+     * writers on the same disk.
+     */
     private static final int MOST_FILES_AT_ONCE = 1000;
 
     private record Backlog(PartitionLog log, long bytes) {}
@@ -24,14 +27,16 @@ final class ReplayBound {
     private final long boundBytes;
 
     /**
-     * @param logs a view that follows the host
+     * Creates the limit.
+     *
+     * @param logs a live view of the host's logs
      */
     ReplayBound(Collection<PartitionLog> logs, PartitionOptions options) {
         this.logs = logs;
         this.boundBytes = LOGS * Math.min(options.snapshotBytes(), Long.MAX_VALUE / LOGS);
     }
 
-    /** Has those with the most to replay write their state, until the rest is within the bound. */
+    /** Snapshots the logs with the most bytes to replay until the total is within the limit. */
     void keep() {
         long excess = logs.stream().mapToLong(ReplayBound::bytes).sum() - boundBytes;
         if (excess <= 0) {

@@ -7,13 +7,14 @@ import io.mortise.spi.storage.LogExtent;
 
 import java.util.List;
 
-/** What a topic's retention lets go. Pure. */
+/** Computes the log start offset that a topic's retention allows. Has no state or side effects. */
 final class Retention {
     private Retention() {}
 
     /**
-     * Where the log should start; below its start for no change. Whole extents only, the active one
-     * by age; by records exactly.
+     * Returns the new start offset of the log; a value below the current start means no change.
+     * Retention by time and size deletes whole extents, and only retention by time deletes the
+     * active extent. Retention by record count is exact.
      */
     static long newStart(
             List<LogExtent> extents, PartitionSettings settings, long end, long nowMillis) {
@@ -41,7 +42,10 @@ final class Retention {
         return start;
     }
 
-    /** As in Kafka: an extent goes while what is left is not less than the bound. */
+    /**
+     * Applies the size limit as Kafka does: an extent is deleted only if the remaining size is
+     * still at least the limit.
+     */
     private static long bySize(List<LogExtent> extents, long retentionBytes) {
         long start = -1;
         if (retentionBytes < 0) {

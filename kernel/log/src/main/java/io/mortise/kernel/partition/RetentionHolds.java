@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Who needs what of one partition, against its retention. Any thread. */
+/** The holds that readers have placed on one partition against its retention. Thread-safe. */
 final class RetentionHolds {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionHolds.class);
 
@@ -29,7 +29,7 @@ final class RetentionHolds {
     private final PartitionMetrics metrics;
     private final List<Hold> holds = new CopyOnWriteArrayList<>();
 
-    /** How many want everything to stay where it is. */
+    /** The number of open registrations from {@link #stay}. */
     private final AtomicInteger staying = new AtomicInteger();
 
     RetentionHolds(PartitionLog partition, PartitionContext context) {
@@ -45,7 +45,10 @@ final class RetentionHolds {
         return hold;
     }
 
-    /** Until that is closed nothing is rescued, and what is being rescued stays here as well. */
+    /**
+     * Suspends rescues until the returned registration is closed. If a rescue is in progress, the
+     * partition is also pinned at its current start offset.
+     */
     Registration stay() {
         staying.incrementAndGet();
         boolean moving = holds.stream().anyMatch(hold -> hold.rescuing.get());
@@ -73,7 +76,7 @@ final class RetentionHolds {
                                                 && hold.needed.get() < offset);
     }
 
-    /** How far retention may go that wants to go to {@code wanted}. */
+    /** Returns the highest start offset, at most {@code wanted}, that the holds allow. */
     long allowed(long wanted) {
         long allowed = wanted;
         for (Hold hold : holds) {
@@ -84,7 +87,10 @@ final class RetentionHolds {
         return allowed;
     }
 
-    /** Asks those who rescue for what they need below {@code wanted}; then retention goes on. */
+    /**
+     * Asks the {@code RESCUE} holders to copy the records that they need below {@code wanted}.
+     * Retention continues when a copy completes.
+     */
     void rescue(long wanted) {
         for (Hold hold : holds) {
             long needed = hold.needed.get();
@@ -94,7 +100,7 @@ final class RetentionHolds {
         }
     }
 
-    /** The log starts at {@code offset} now. */
+    /** Advances the holds that the new start offset has overtaken and notifies their holders. */
     void passed(long offset) {
         for (Hold hold : holds) {
             long needed = hold.needed.get();
@@ -127,7 +133,9 @@ final class RetentionHolds {
             if (!rescuing.compareAndSet(false, true)) {
                 return;
             }
-            if (staying.get() > 0) { // looked at behind that flag: whoever stays looks at it, too
+            // Checked after setting the flag; stay() uses the opposite order, so at least one of
+            // the two sees the other.
+            if (staying.get() > 0) {
                 rescuing.set(false);
                 return;
             }
@@ -155,7 +163,11 @@ final class RetentionHolds {
                     .whenComplete(
                             (_, e) -> {
                                 if (e != null) {
-                                    LOG.warn("{}: a holder failed", partition, e);
+                                    LOG.warn(
+                                            "A reader of {} failed to handle the deletion of"
+                                                    + " records that it had not read",
+                                            partition,
+                                            e);
                                 }
                             });
         }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 
 /**
- * The newest batches of one partition in memory, without a gap up to the log's end. Changed under
- * the partition's lock; {@link #chunks} may be read without.
+ * The most recent batches of one partition in memory, contiguous up to the log end offset. Modified
+ * under the partition's lock; {@link #chunks} may be called without it.
  */
 final class Ring {
     private static final RingChunk[] NONE = {};
@@ -29,12 +29,12 @@ final class Ring {
         this.nextChunkBytes = smallestChunkBytes;
     }
 
-    /** What is held now, oldest first; never changed in place. */
+    /** Returns the current chunks, oldest first. The array is never modified. */
     RingChunk[] chunks() {
         return chunks;
     }
 
-    /** A chunk with room for {@code bytes}, or null if there is no memory for it. */
+    /** Returns a chunk with room for {@code bytes}, or null if the memory budget is exhausted. */
     @Nullable RingChunk reserve(int bytes, long nextOffset) {
         RingChunk[] now = chunks;
         if (now.length > 0 && now[now.length - 1].room() >= bytes) {
@@ -51,12 +51,14 @@ final class Ring {
         return chunk;
     }
 
-    /** Bytes that {@link #reserve} would ask of the memory for a batch run of this size. */
+    /** Returns the size of the chunk that {@link #reserve} would allocate for {@code bytes}. */
     int chunkBytes(int bytes) {
         return Math.max(bytes, nextChunkBytes);
     }
 
-    /** Drops the oldest chunk if it is {@code chunk} and wholly written. */
+    /**
+     * Evicts {@code chunk} if it is the oldest and fully written. Returns true if it was evicted.
+     */
     boolean giveUp(RingChunk chunk) {
         RingChunk[] now = chunks;
         if (now.length == 0 || now[0] != chunk || !chunk.fullyWritten()) {
@@ -70,7 +72,7 @@ final class Ring {
         return true;
     }
 
-    /** Drops everything, written or not. */
+    /** Discards all chunks, including unwritten ones. */
     void clear() {
         RingChunk[] now = chunks;
         chunks = NONE;
@@ -80,7 +82,7 @@ final class Ring {
         }
     }
 
-    /** Index of the chunk that may hold {@code offset}; -1 if it is older than all. */
+    /** Returns the index of the chunk that may contain {@code offset}, or -1 if all start later. */
     static int find(RingChunk[] chunks, long offset) {
         for (int i = chunks.length - 1; i >= 0; i--) {
             if (chunks[i].baseOffset <= offset) {
@@ -90,7 +92,7 @@ final class Ring {
         return -1;
     }
 
-    /** Adds what the engine does not have yet to {@code round}. */
+    /** Adds the chunks with unwritten batches to {@code run} until it is full. */
     void gather(WriteRun run) {
         RingChunk[] now = chunks;
         int first = now.length;

@@ -11,8 +11,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 
 /**
- * A run of stamped batches in memory. One thread at a time fills it (under its partition's lock),
- * any number read what is published, without lock, as long as they hold a reference.
+ * A reference-counted buffer of consecutive batches with assigned offsets. One thread at a time
+ * fills it under the partition's lock. Any number of threads may read the published part without a
+ * lock while they hold a reference.
  */
 final class RingChunk {
     private static final VarHandle REFERENCES;
@@ -26,19 +27,19 @@ final class RingChunk {
         }
     }
 
-    /** One entry of the index for at least so many bytes. */
+    /** The minimum number of bytes between two index entries. */
     private static final int INDEX_INTERVAL_BYTES = 1024;
 
-    /** Who holds it in its ring. */
+    /** The partition whose ring contains this chunk. */
     final LogStatus owner;
 
-    /** The memory; released with the last reference. */
+    /** The underlying buffer, which is released with the last reference. */
     final ByteBuf memory;
 
-    /** The same bytes; absolute access only. */
+    /** A shared view of {@link #memory}, for absolute access only. */
     final ByteBuffer view;
 
-    /** The same bytes, for the engine's writer alone. */
+    /** A view of {@link #memory} that only the engine's writer uses. */
     final ByteBuffer writerView;
 
     final int capacity;
@@ -52,15 +53,15 @@ final class RingChunk {
     private volatile long endOffset;
     private volatile long lastAppendNanos;
 
-    /** Bytes and offset up to which the engine has it; the partition's lock. */
+    /** The number of bytes written to the engine. Guarded by the partition's lock. */
     private int writtenPosition;
 
     private volatile long writtenOffset;
 
-    /** Its ring has let go of it. */
+    /** True once the chunk has been removed from its ring. */
     volatile boolean dropped;
 
-    @SuppressWarnings("unused") // by REFERENCES
+    @SuppressWarnings("unused") // accessed through REFERENCES
     private volatile int references = 1;
 
     RingChunk(LogStatus owner, ByteBuf memory, int capacity, long baseOffset) {
@@ -76,7 +77,7 @@ final class RingChunk {
         this.indexOffsets = new long[indexPositions.length];
     }
 
-    /** Takes a reference; false if the memory is already gone. */
+    /** Acquires a reference. Returns false if the memory has already been released. */
     boolean acquire() {
         int now = (int) REFERENCES.getVolatile(this);
         while (now > 0) {
@@ -122,7 +123,7 @@ final class RingChunk {
         return capacity - limit;
     }
 
-    /** Notes a batch at {@code position} that is about to be published. */
+    /** Indexes a batch that is about to be published, if it is far enough from the last entry. */
     void index(int position, long offset) {
         int size = indexSize;
         if (size == 0 || position - indexPositions[size - 1] >= INDEX_INTERVAL_BYTES) {
@@ -132,20 +133,23 @@ final class RingChunk {
         }
     }
 
-    /** Lets readers see everything up to {@code position}. */
+    /** Makes the bytes below {@code position} visible to readers. */
     void publish(int position, long offset, long nowNanos) {
         lastAppendNanos = nowNanos;
         endOffset = offset;
         limit = position;
     }
 
-    /** The engine has everything up to {@code position}. */
+    /** Records that the bytes below {@code position} have been written to the engine. */
     void written(int position, long offset) {
         writtenPosition = position;
         writtenOffset = offset;
     }
 
-    /** Position of the batch that holds {@code offset}, below {@code end}; -1 if there is none. */
+    /**
+     * Returns the position, below {@code end}, of the batch that contains {@code offset}, or -1 if
+     * there is none.
+     */
     int find(long offset, int end) {
         int position = indexed(offset, end);
         while (position < end) {
@@ -172,9 +176,10 @@ final class RingChunk {
     }
 
     /**
-     * Position of the last batch that a read starting at {@code from} returns: below {@code end},
-     * with a base offset below {@code limitOffset}, and within {@code maxBytes} unless it is the
-     * first; -1 if not even the first is.
+     * Returns the position of the last batch of a read that starts at position {@code from}, or -1
+     * if no batch qualifies. A batch qualifies if it starts below {@code end}, has a base offset
+     * below {@code limitOffset} and fits within {@code maxBytes}. If {@code atLeastOne} is true,
+     * the first batch may exceed {@code maxBytes}.
      */
     int findLast(int from, int end, long limitOffset, int maxBytes, boolean atLeastOne) {
         long bound = Math.min(end, (long) from + maxBytes);
@@ -191,7 +196,10 @@ final class RingChunk {
         return last;
     }
 
-    /** The last indexed batch whose predecessors are all within the bounds, at least from. */
+    /**
+     * Returns the position, at least {@code from}, of an indexed batch whose predecessors are all
+     * within the limits. A linear search can start there.
+     */
     private int skip(int from, long bound, long limitOffset) {
         int low = 0;
         int high = indexSize - 1;
@@ -203,7 +211,7 @@ final class RingChunk {
                 high = middle - 1;
             }
         }
-        // The batch at that entry may itself cross the bound: start from its predecessor entry.
+        // The batch at this entry may itself cross the limit, so start from the previous entry.
         int safe = Math.max(0, low - 1);
         return Math.max(from, indexPositions[safe]);
     }

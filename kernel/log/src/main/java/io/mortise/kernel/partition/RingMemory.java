@@ -17,19 +17,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The memory of all rings under one budget. Chunks that the engines have are given up oldest first
- * when room is needed; chunks that they do not have yet never are.
+ * Allocates the memory of all rings from one budget. When memory is needed, chunks that have been
+ * written to their engine are evicted, oldest first. Unwritten chunks are never evicted.
  *
- * <p>Locks: {@link #reclaim} takes partitions' locks one at a time and must not be called under
- * one; everything else may be.
+ * <p>{@link #reclaim} and {@link #giveUpIdle} take partition locks one at a time and must not be
+ * called while holding one. The other methods may be.
  */
 final class RingMemory {
-    /** A page of 8 KiB shifted by this is what Netty takes from the system at once: 2 MiB. */
+    /** Netty allocates system memory in blocks of the page size shifted by this value: 2 MiB. */
     private static final int MAX_ORDER = 8;
 
     private static final int PAGE_BYTES = 8192;
 
-    /** One for all, because Netty gives an arena back only when it is collected. */
+    /** Shared by all instances, because Netty frees an arena only when it is garbage collected. */
     private static final ByteBufAllocator ALLOCATOR =
             new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, MAX_ORDER, 0, 0, false);
 
@@ -44,7 +44,7 @@ final class RingMemory {
         this.budgetBytes = budgetBytes;
     }
 
-    /** For copies that live as long as one read. */
+    /** Returns the allocator for temporary copies that last for one read. */
     ByteBufAllocator allocator() {
         return ALLOCATOR;
     }
@@ -61,12 +61,12 @@ final class RingMemory {
         return unwrittenBytes.get();
     }
 
-    /** Counts bytes that were sequenced (or, negative, written or given up). */
+    /** Adjusts the unwritten bytes: positive when sequenced, negative when written or discarded. */
     void addUnwritten(long bytes) {
         unwrittenBytes.addAndGet(bytes);
     }
 
-    /** A chunk of its own for {@code owner}, or null if the budget does not allow it. */
+    /** Allocates a chunk for {@code owner}, or returns null if it would exceed the budget. */
     @Nullable RingChunk allocate(LogStatus owner, int bytes, long baseOffset) {
         long used = usedBytes.addAndGet(bytes);
         if (used > budgetBytes && used > bytes) {
@@ -79,7 +79,10 @@ final class RingMemory {
         return chunk;
     }
 
-    /** The ring of its owner has let go of {@code chunk}; its memory goes with the last reader. */
+    /**
+     * Returns a removed chunk's bytes to the budget. Its memory is freed when the last reader
+     * releases it.
+     */
     void dropped(RingChunk chunk) {
         chunk.dropped = true;
         usedBytes.addAndGet(-chunk.capacity);
@@ -87,7 +90,8 @@ final class RingMemory {
     }
 
     /**
-     * Gives up written chunks, oldest first, until {@code bytes} more fit; false if they do not.
+     * Evicts written chunks, oldest first, until {@code bytes} fit in the budget. Returns false if
+     * they still do not fit.
      */
     boolean reclaim(int bytes) {
         reclaiming.lock();
@@ -109,7 +113,7 @@ final class RingMemory {
         return chunk.dropped || (chunk.fullyWritten() && chunk.owner.giveUp(chunk));
     }
 
-    /** Gives up written chunks that nothing was added to since {@code beforeNanos}. */
+    /** Evicts the written chunks that have had no appends since {@code beforeNanos}. */
     void giveUpIdle(long beforeNanos) {
         reclaiming.lock();
         try {
@@ -126,17 +130,17 @@ final class RingMemory {
         }
     }
 
-    /** Tells {@code task} once when there may be room again. */
+    /** Runs {@code task} once on {@code executor} when capacity may be available again. */
     void awaitCapacity(Executor executor, Runnable task) {
         waiters.add(new Waiter(executor, task));
         if (unwrittenBytes.get() == 0) {
-            capacityChanged(); // no round is coming that would tell it
+            capacityChanged(); // no round is pending that would notify the waiter
         }
     }
 
-    /** A round ended: whoever waits may try again. */
+    /** Notifies the waiting tasks that they may retry, for example after a round. */
     void capacityChanged() {
-        // Only those that wait now: a waiter that is refused again comes back at the end.
+        // Notify only the current waiters, because one that is refused again rejoins the queue.
         int count = waiters.isEmpty() ? 0 : waiters.size();
         for (Waiter waiter; count > 0 && (waiter = waiters.poll()) != null; count--) {
             waiter.tell();

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.Executor;
 
 /**
- * One partition's order: checks batches, numbers them and copies them into the ring, under the lock
- * of {@link LogStatus}. Any thread.
+ * Orders the appends of one partition. It validates batches, assigns their offsets and copies them
+ * into the ring under the lock of {@link LogStatus}. Thread-safe.
  */
 final class Sequencer {
-    /** The producers that a partition takes however full the heap is. */
+    /** The number of producers that a partition accepts even when the heap is full. */
     private static final int PRODUCERS_AT_FULL_HEAP = 16;
 
     private final PartitionLog log;
@@ -37,7 +37,7 @@ final class Sequencer {
     private final Refusal writerBehind;
     private final Refusal offsetsSpent;
 
-    /** Guarded by the lock. */
+    /** Guarded by the partition's lock. */
     private final BatchStamp stamp = new BatchStamp();
 
     Sequencer(PartitionLog log, PartitionContext context) {
@@ -47,9 +47,15 @@ final class Sequencer {
         this.rounds = log.rounds();
         this.holdsClientRecords = !log.topic().internal();
         PartitionOptions options = context.options();
-        this.ringFull = busy("the ring of " + options.ringBytes() + " bytes is full");
-        this.writerBehind = busy(options.unwrittenBytes() + " bytes wait to be written");
-        this.offsetsSpent = busy("offsets are being reserved");
+        this.ringFull =
+                busy("the append buffer of " + options.ringBytes() + " bytes is full. Try again");
+        this.writerBehind =
+                busy(
+                        "the limit of "
+                                + options.unwrittenBytes()
+                                + " bytes waiting to be written is reached. Try again");
+        this.offsetsSpent =
+                busy("more offsets must be reserved before appends can continue. Try again");
     }
 
     private Refusal busy(String why) {
@@ -57,10 +63,10 @@ final class Sequencer {
     }
 
     /**
-     * Gives checked batches their place.
+     * Assigns offsets to batches that have passed {@link AppendCheck} and copies them to the ring.
      *
-     * @param marker what they are, if they are one
-     * @param into where the place is told
+     * @param marker the transaction marker that the batch contains, or null for data batches
+     * @param into receives the assigned offsets or the refusal
      */
     boolean append(
             ByteBuf batches,
@@ -79,13 +85,14 @@ final class Sequencer {
     }
 
     /**
-     * A marker on its way into the log.
+     * A transaction marker to append.
      *
-     * @param transactionVersion that its producer keeps to; from 2 on a marker raises the epoch
+     * @param transactionVersion the producer's transaction protocol version; from version 2, a
+     *     marker increments the producer epoch
      */
     record MarkerAppend(TransactionMarker marker, int transactionVersion) {}
 
-    @SuppressWarnings("ReferenceEquality") // the one object that says so
+    @SuppressWarnings("ReferenceEquality") // ringFull is a sentinel instance
     private boolean isRingFull(Placement placement) {
         return placement.refusal() == ringFull;
     }
@@ -135,9 +142,9 @@ final class Sequencer {
                     new Refusal(
                             Reason.FENCED_EPOCH,
                             log.label()
-                                    + ": epoch is "
+                                    + ": the leader epoch is "
                                     + status.leaderEpoch
-                                    + ", not "
+                                    + ", but the append expected "
                                     + expectedEpoch));
         }
         if (AppendCheck.produced(batches, batches.readerIndex())) {
@@ -157,7 +164,8 @@ final class Sequencer {
             return into.refused(writerBehind);
         }
         if (status.logEnd + batches.readableBytes() > status.offsetBound) {
-            return into.refused(offsetsSpent); // a record has more bytes than it takes offsets
+            // The byte count is an upper bound on the number of offsets that the batches need.
+            return into.refused(offsetsSpent);
         }
         RingChunk chunk = status.ring.reserve(batches.readableBytes(), status.logEnd);
         return chunk == null ? into.refused(ringFull) : place(chunk, batches, marker, target, into);
@@ -180,7 +188,10 @@ final class Sequencer {
                 : status.state.judge(marker.marker(), marker.transactionVersion());
     }
 
-    /** Of a batch that is not its producer's next. */
+    /**
+     * Handles a batch that is not its producer's next. A duplicate gets its original offsets, and
+     * any other batch is refused.
+     */
     private boolean judged(Verdict verdict, ByteBuf batch, Placement into) {
         if (verdict != Verdict.DUPLICATE) {
             String message = log.label() + ": " + describe(batch, batch.readerIndex());
@@ -192,11 +203,11 @@ final class Sequencer {
     }
 
     private static String describe(ByteBuf batch, int at) {
-        return "producer "
+        return "refused the batch of producer "
                 + batch.getLong(at + BatchHeader.PRODUCER_ID)
-                + " epoch "
+                + " with epoch "
                 + batch.getShort(at + BatchHeader.PRODUCER_EPOCH)
-                + " sequence "
+                + " and sequence number "
                 + batch.getInt(at + BatchHeader.BASE_SEQUENCE);
     }
 

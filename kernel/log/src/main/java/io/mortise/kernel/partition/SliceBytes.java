@@ -11,7 +11,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The bytes of a part, wherever it lies. May block. */
+/** Returns the bytes of a part of a read result, whether in memory or in a file. May block. */
 final class SliceBytes {
     private SliceBytes() {}
 
@@ -22,7 +22,7 @@ final class SliceBytes {
         };
     }
 
-    /** At most {@code maxBytes} of a region, {@code from} bytes past its beginning. */
+    /** Reads at most {@code maxBytes} of a file region, starting {@code from} bytes into it. */
     static ByteBuffer of(LogSlice.Region region, int from, int maxBytes) throws IOException {
         int length = Math.min(maxBytes, region.length() - from);
         return read(region.file(), region.position() + from, length);
@@ -40,7 +40,11 @@ final class SliceBytes {
         var bytes = ByteBuffer.allocate(length);
         while (bytes.hasRemaining()) {
             if (file.read(bytes, position + bytes.position()) < 0) {
-                throw new EOFException(file.path() + " ends before " + (position + length));
+                throw new EOFException(
+                        file.path()
+                                + " is shorter than the expected "
+                                + (position + length)
+                                + " bytes");
             }
         }
         return bytes.flip();

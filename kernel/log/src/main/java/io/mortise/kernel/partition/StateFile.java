@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Keeps a partition's state between openings, in one of its {@link PartitionFiles}: a {@link
- * PartitionState} with magic {@code MPST}. One thread at a time; may block.
+ * Stores a snapshot of a {@link PartitionState} in one of the {@link PartitionFiles}, with the
+ * magic {@code MPST}. Not thread-safe; the methods may block.
  */
 final class StateFile {
     private static final int MAGIC = 0x4D505354;
@@ -27,7 +27,7 @@ final class StateFile {
         this.file = PartitionFiles.file(files, id, "", MAGIC, VERSION);
     }
 
-    /** What was written last; null if there is nothing: the whole log is replayed then. */
+    /** Returns the last snapshot, or null if there is none and the whole log must be replayed. */
     @Nullable PartitionState read() throws IOException {
         ByteBuffer body = file.read();
         PartitionState state = body == null ? null : PartitionState.decode(body);
@@ -40,7 +40,7 @@ final class StateFile {
         offset = PartitionState.offset(state);
     }
 
-    /** Where the log ended when it was as the file says; -1 if there is none. */
+    /** Returns the log end offset at the time of the stored snapshot, or -1 if there is none. */
     long offset() {
         return offset;
     }

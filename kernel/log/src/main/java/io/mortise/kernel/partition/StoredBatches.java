@@ -12,14 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Batches that an engine lent. Bytes in files stay where they are; bytes in the engine's memory are
- * copied, so that a reader may retain them beyond {@link #close}.
+ * A read result with batches from a storage engine. File regions are passed on without copying.
+ * Bytes in the engine's memory are copied, so that a reader may retain them after {@link #close}.
  */
 final class StoredBatches implements FetchedBatches {
     private final LogSlice slice;
     private final List<Part> parts;
 
-    /** Takes {@code slice}. */
+    /** Wraps {@code slice} and takes ownership of it. */
     StoredBatches(LogSlice slice, ByteBufAllocator allocator) {
         this.slice = slice;
         this.parts = new ArrayList<>(slice.parts().size());

@@ -21,7 +21,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** One look-up by timestamp, below the high watermark, exact inside batches. May block. */
+/**
+ * One search by timestamp below the high watermark, which finds the exact record within a batch.
+ * May block.
+ */
 final class TimestampSearch {
     private static final int READ_BYTES = 256 << 10;
 
@@ -39,7 +42,7 @@ final class TimestampSearch {
         this.context = context;
     }
 
-    /** What was found; -1 if nothing. */
+    /** Returns the offset found, or -1 if no record matched. */
     long offset() {
         return offset;
     }
@@ -145,7 +148,7 @@ final class TimestampSearch {
             throw new RefusedException(
                     Reason.CORRUPT,
                     log.label()
-                            + ": batch at offset "
+                            + ": cannot decompress the batch at offset "
                             + BatchHeader.baseOffset(batches, at)
                             + ": "
                             + decompressor.fault());
@@ -172,7 +175,7 @@ final class TimestampSearch {
     }
 
     private interface BatchLook {
-        /** Whether the search is over. */
+        /** Examines one batch. Returns true to end the search. */
         boolean found(ByteBuffer batches, int at) throws IOException;
     }
 }

@@ -11,18 +11,20 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
 
-/** A partition as the kernel's own transactions use it. */
+/** The partition operations that the kernel's own transactions need. */
 public interface TransactionalPartition extends Partition {
-    /** Bytes of the largest value that the broker may append. */
+    /** Returns the maximum size in bytes of a record value that the broker may append. */
     int maxPayloadBytes();
 
-    /** Returns why its disk takes no more records of clients, or null if it does. */
+    /** Returns the message for clients if the partition's disk is full, and null otherwise. */
     @Nullable String fullDisk();
 
     /**
-     * Ends a producer's transaction in this partition. As {@link #append} otherwise.
+     * Appends the marker that ends a producer's transaction in this partition. In all other
+     * respects, behaves like {@link #append}.
      *
-     * @param transactionVersion that the producer keeps to; from 2 on a marker raises the epoch
+     * @param transactionVersion the producer's transaction protocol version; from version 2, a
+     *     marker increments the producer epoch
      */
     AppendResult endTransaction(
             TransactionMarker marker,

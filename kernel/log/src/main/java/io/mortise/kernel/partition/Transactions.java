@@ -11,30 +11,30 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * The transactions of one partition: where those that are open began, and which were aborted.
- * Guarded by the partition's lock.
- */
+/** Tracks the open and aborted transactions of one partition. Guarded by the partition's lock. */
 final class Transactions {
     private static final int ENCODED_BYTES = 3 * Long.BYTES;
 
-    /** First offset of each open one, with its producer. */
+    /** Maps the first offset of each open transaction to its producer id. */
     private final TreeMap<Long, Long> open = new TreeMap<>();
 
-    /** First offset of each one that ended, with its marker's, which is not durable yet. */
+    /**
+     * Maps the first offset of each ended transaction to its marker's offset, until the marker is
+     * committed.
+     */
     private final TreeMap<Long, Long> unsettled = new TreeMap<>();
 
-    /** In the order of their markers. */
+    /** The aborted transactions, ordered by marker offset. */
     private List<Aborted> aborted = new ArrayList<>();
 
     private record Aborted(long producerId, long firstOffset, long markerOffset) {}
 
-    /** A producer's first record since its last marker. */
+    /** Opens a transaction at the producer's first record since its last marker. */
     void begin(long producerId, long firstOffset) {
         open.put(firstOffset, producerId);
     }
 
-    /** The marker at {@code markerOffset} ends what began at {@code firstOffset}. */
+    /** Ends the transaction that began at {@code firstOffset} with a commit or abort marker. */
     void end(long producerId, long firstOffset, long markerOffset, boolean commit) {
         open.remove(firstOffset);
         unsettled.put(firstOffset, markerOffset);
@@ -43,7 +43,9 @@ final class Transactions {
         }
     }
 
-    /** No transaction is open, or ended and not settled, below the result. */
+    /**
+     * Returns the last stable offset. No transaction below it is open or has an uncommitted marker.
+     */
     long lastStable(long highWatermark, long logStart) {
         if (open.isEmpty() && unsettled.isEmpty()) {
             return highWatermark;
@@ -59,9 +61,13 @@ final class Transactions {
         return Math.min(highWatermark, Math.max(first, logStart));
     }
 
-    /** Aborted ones with records from {@code from} to below {@code to}. */
+    /**
+     * Returns the aborted transactions that overlap the offsets from {@code from} (inclusive) to
+     * {@code to} (exclusive).
+     */
     List<AbortedTransaction> aborted(long from, long to) {
-        int first = aborted.size(); // who keeps up asks for the last ones only
+        // Search backwards, because readers near the end of the log need only the last entries.
+        int first = aborted.size();
         while (first > 0 && aborted.get(first - 1).markerOffset() >= from) {
             first--;
         }
@@ -78,16 +84,16 @@ final class Transactions {
     }
 
     /**
-     * Nothing is left of the aborted transactions with these markers.
+     * Removes the aborted transactions with the given markers, which have no batches left.
      *
-     * @return whether one of them was known
+     * @return true if any transaction was removed
      */
     boolean forget(Set<Long> markerOffsets) {
         return !markerOffsets.isEmpty()
                 && aborted.removeIf(one -> markerOffsets.contains(one.markerOffset()));
     }
 
-    /** Forgets what lies wholly below. */
+    /** Removes the aborted transactions whose markers are below {@code offset}. */
     void advanceStart(long offset) {
         if (!aborted.isEmpty()) {
             aborted.removeIf(one -> one.markerOffset() < offset);
@@ -98,7 +104,7 @@ final class Transactions {
         return Integer.BYTES + aborted.size() * ENCODED_BYTES;
     }
 
-    /** Those that are open are known by their producers. */
+    /** Encodes the aborted transactions. Open transactions are stored with the producer state. */
     void encode(ByteBuffer target) {
         target.putInt(aborted.size());
         for (Aborted one : aborted) {

@@ -13,11 +13,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * What one round writes of one partition. The writer thread's own; reused. The chunks stay valid
- * meanwhile, because what is not written is never given up.
+ * The batches of one partition that one round writes. Instances are reused and confined to the
+ * writer thread. The chunks remain valid during the round because unwritten chunks are never
+ * evicted.
  */
 final class WriteRun {
-    /** A round takes no more of one partition, so that others get their turn. */
+    /**
+     * The size at which a round stops taking chunks of a partition, so that others are not starved.
+     */
     private static final int MAX_BYTES = 8 << 20;
 
     @Nullable LogRounds log;
@@ -39,7 +42,7 @@ final class WriteRun {
         leaderEpoch = epoch;
     }
 
-    /** Notes what {@code chunk} holds unwritten now. The partition's lock. */
+    /** Adds the unwritten part of {@code chunk}. The caller must hold the partition's lock. */
     void add(RingChunk chunk) {
         if (count == chunks.length) {
             chunks = Arrays.copyOf(chunks, count * 2);
@@ -62,12 +65,12 @@ final class WriteRun {
         return count == 0;
     }
 
-    /** One past the last offset of the run. */
+    /** Returns the offset after the last record of the run. */
     long endOffset() {
         return ends[count - 1];
     }
 
-    /** Hands everything to the engine. */
+    /** Appends all batches of the run to the engine's log. */
     void append() throws IOException {
         LogStorage target = storage();
         for (int i = 0; i < count; i++) {
@@ -78,14 +81,14 @@ final class WriteRun {
         }
     }
 
-    /** The engine has flushed it. The partition's lock. */
+    /** Marks the chunks as written after a flush. The caller must hold the partition's lock. */
     void written() {
         for (int i = 0; i < count; i++) {
             chunk(i).written(limits[i], ends[i]);
         }
     }
 
-    /** Lets go of everything. */
+    /** Resets the run for reuse and drops its references. */
     void clear() {
         Arrays.fill(chunks, 0, count, null);
         log = null;
@@ -98,7 +101,8 @@ final class WriteRun {
     LogRounds log() {
         LogRounds now = log;
         if (now == null) {
-            throw new IllegalStateException("not begun");
+            throw new IllegalStateException(
+                    "the write run has no partition because begin() was not called");
         }
         return now;
     }
@@ -106,7 +110,8 @@ final class WriteRun {
     private LogStorage storage() {
         LogStorage now = storage;
         if (now == null) {
-            throw new IllegalStateException("not begun");
+            throw new IllegalStateException(
+                    "the write run has no log because begin() was not called");
         }
         return now;
     }
@@ -114,7 +119,8 @@ final class WriteRun {
     private RingChunk chunk(int index) {
         RingChunk chunk = chunks[index];
         if (chunk == null) {
-            throw new IllegalStateException("chunk " + index + " of " + count);
+            throw new IllegalStateException(
+                    "the write run has no chunk " + index + "; its chunk count is " + count);
         }
         return chunk;
     }

@@ -1,23 +1,23 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The log of one partition: sequencing into a ring in memory, the writer of each engine, producer
- * state, epochs, reading, retention and compaction, and the host that opens and closes logs. How it
- * works: docs/internals/log.md.
+ * Implements the log of a partition: sequencing into a ring in memory, a writer for each storage
+ * engine, producer state, leader epochs, reads, retention, compaction, and the host that opens and
+ * closes logs. The design is described in docs/internals/log.md.
  *
  * <p>Imports {@code compaction}, {@code directory}, {@code record}, {@code runtime}.
  *
  * <ul>
- *   <li>Offsets are given once, in order, without a gap; a refused append consumes nothing ({@code
- *       ConcurrencyTest}, {@code LogModelTest}, {@code RingTest}).
- *   <li>Only a commit rule moves the high watermark, and nobody who keeps a position reads above it
- *       ({@code PartitionLogTest}, {@code CommitRuleTest}, {@code LateCommitModelTest}).
- *   <li>After a failed round nothing that was promised is gone, and nothing that failed comes back
- *       ({@code ConcurrencyTest}, {@code LogModelTest}).
- *   <li>Leader epochs never go back ({@code EpochFloorTest}, {@code LogHostTest}).
- *   <li>Readers of committed transactions see nothing of open and aborted ones ({@code
+ *   <li>Offsets are assigned once, in order and without gaps, and a refused append consumes none
+ *       ({@code ConcurrencyTest}, {@code LogModelTest}, {@code RingTest}).
+ *   <li>Only a commit rule advances the high watermark, and readers that keep a position never read
+ *       above it ({@code PartitionLogTest}, {@code CommitRuleTest}, {@code LateCommitModelTest}).
+ *   <li>After a failed round, no acknowledged record is lost and no failed record reappears ({@code
+ *       ConcurrencyTest}, {@code LogModelTest}).
+ *   <li>Leader epochs never decrease ({@code EpochFloorTest}, {@code LogHostTest}).
+ *   <li>Read-committed readers see no records of open or aborted transactions ({@code
  *       TransactionTest}, {@code DifferentialTest}).
- *   <li>An append makes no garbage, except where it begins a chunk of the ring ({@code
+ *   <li>An append allocates no objects unless it starts a new chunk of the ring ({@code
  *       AppendAllocationTest}).
  * </ul>
  */

@@ -33,7 +33,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Batches that Kafka's classes write and read; what is expected is written out. */
+/**
+ * Tests the compaction rules against explicit expected results, using Kafka's classes to write and
+ * read the batches.
+ */
 final class BatchFilterTest {
     private static final int BOUND = 1 << 20;
     private static final long RETENTION = 1_000;

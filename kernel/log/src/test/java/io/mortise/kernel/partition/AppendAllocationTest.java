@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.management.ManagementFactory;
 
-/** The appending thread makes no garbage: an append allocates only where it begins a chunk. */
+/** Verifies that an append allocates on the calling thread only when it starts a new ring chunk. */
 final class AppendAllocationTest {
     private static final int APPENDS = 20_000;
 

@@ -33,8 +33,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Not a test: prints what an append costs the loop that calls it, in nanoseconds and bytes of
- * garbage, over an engine that throws everything away. Run it by hand.
+ * A benchmark, run manually, that prints the time in nanoseconds and the allocated bytes that an
+ * append costs the calling thread. It uses an engine that discards all data.
  */
 public final class AppendCost {
     private AppendCost() {}
@@ -136,7 +136,7 @@ public final class AppendCost {
         }
     }
 
-    /** Throws everything away. */
+    /** A storage engine that discards all data. */
     private static final class Shredder
             implements StorageEngineProvider, StorageEngine, LogStorage {
         private volatile long end;

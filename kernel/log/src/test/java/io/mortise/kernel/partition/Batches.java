@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 
-/** Makes and reads the batches of these tests; buffers are on the heap and need no release. */
+/** Builds and decodes record batches for tests. The buffers are on the heap and need no release. */
 final class Batches {
     private Batches() {}
 

@@ -10,7 +10,9 @@ import io.mortise.spi.runtime.StorageFile;
 import java.io.IOException;
 import java.util.List;
 
-/** A folder of a disk, made if absent. */
+/**
+ * A file layer rooted at a folder of another file layer. The folder is created if it is missing.
+ */
 record Below(FileLayer disk, String folder) implements FileLayer {
     static Below of(FileLayer disk, String folder) throws IOException {
         disk.createDirectories(folder);

@@ -26,7 +26,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is on the disk, but not committed yet: nobody who keeps a position may know of it. */
+/**
+ * Verifies that batches that are on disk but not yet committed are invisible to readers that keep a
+ * position.
+ */
 final class CommitRuleTest {
     private static final long MINUTE = 60_000_000_000L;
 

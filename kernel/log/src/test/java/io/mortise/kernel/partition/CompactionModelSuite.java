@@ -26,8 +26,9 @@ import java.util.logging.Logger;
 import java.util.stream.LongStream;
 
 /**
- * Random writes to a compacted log, time that goes by, crashes and engines that fail inside of a
- * compaction: every key keeps its last value, as a map has it. A failure names its seed.
+ * A model test of compaction with random writes, clock advances, crashes and engine failures during
+ * a compaction. Every key must keep its latest value, as recorded in a reference map. A failure
+ * reports its seed.
  */
 public abstract class CompactionModelSuite {
     private static final long SECOND = 1_000_000_000L;

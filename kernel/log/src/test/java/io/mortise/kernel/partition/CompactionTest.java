@@ -25,7 +25,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Compacted logs, whole: what stays, when it happens, what survives it. */
+/**
+ * Tests the compaction of whole logs: which records are kept, when it runs, and which state
+ * survives it.
+ */
 final class CompactionTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long DAY_MILLIS = 86_400_000L;

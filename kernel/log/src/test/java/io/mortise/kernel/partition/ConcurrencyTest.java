@@ -45,7 +45,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** Real threads: appenders, the writer, readers, failures, all at once. */
+/** Runs appenders, the writer and readers concurrently on real threads, with injected failures. */
 @Timeout(120)
 final class ConcurrencyTest {
     /** Failures are on purpose here; their stacks would drown everything else. */

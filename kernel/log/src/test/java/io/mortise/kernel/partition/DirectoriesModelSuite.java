@@ -28,8 +28,9 @@ import java.util.logging.Logger;
 import java.util.stream.LongStream;
 
 /**
- * Disks that fail, fill, come late and change places at random, crashes in between: what was
- * acknowledged is there, where it was put, and a calm disk serves within seconds.
+ * A model test in which disks randomly fail, fill up, are mounted late or swap mount points, with
+ * crashes in between. Acknowledged records must remain in their original directory, and a healthy
+ * disk must return to service within seconds.
  */
 public abstract class DirectoriesModelSuite {
     private static final int PARTITIONS = 7;

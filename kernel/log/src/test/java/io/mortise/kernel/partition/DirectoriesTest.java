@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Logs in several directories, each on a disk of its own: placement, a disk that fails, is full, is
- * missing, lost, swapped or somebody else's.
+ * Tests logs in several directories on separate disks: placement, and disks that fail, are full,
+ * missing, lost or swapped, or belong to another node.
  */
 final class DirectoriesTest {
     private static final String SECOND = "/disks/2";

@@ -12,7 +12,7 @@ import io.mortise.spi.testing.FakeScheduler;
 import java.util.List;
 import java.util.Random;
 
-/** A storage engine and what may happen to it. */
+/** A storage engine for model tests, with the faults that a test can inject into it. */
 public interface EngineUnderTest {
     StorageEngineProvider provider();
 

@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A topic whose configs a test sets. */
+/** A topic whose settings are controlled by the test. */
 final class FakeTopic implements GenerationalTopic {
     private static final Map<String, String> DEFAULTS =
             Map.ofEntries(

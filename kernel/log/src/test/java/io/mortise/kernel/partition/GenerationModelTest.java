@@ -5,7 +5,10 @@ package io.mortise.kernel.partition;
 
 import java.util.List;
 
-/** Topics whose engine and level change all the time, beside failures, crashes and restarts. */
+/**
+ * Runs the log model with frequent changes of storage engine and durability level, in addition to
+ * failures, crashes and restarts.
+ */
 final class GenerationModelTest extends LogModelSuite {
     @Override
     protected EngineUnderTest engine(long seed) {

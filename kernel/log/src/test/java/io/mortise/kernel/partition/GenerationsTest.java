@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A partition whose topic changes its storage engine. */
+/** Tests partitions whose topic changes its storage engine. */
 final class GenerationsTest {
     private static final long MINUTE = 60_000_000_000L;
 

@@ -33,8 +33,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * A host on one thread: the writer, the scheduler and the loop that callbacks come to run when a
- * test says so.
+ * A single-threaded {@link LogHost} fixture. The writer, the scheduler and the callback executor
+ * run only when the test drives them.
  */
 final class HandDriven implements LeadershipListener, AutoCloseable {
     final FakeClock clock = new FakeClock();
@@ -285,7 +285,7 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
         leadership.add("won " + partition.index() + " epoch " + partition.leaderEpoch());
     }
 
-    /** Keeps tasks until they are asked for. */
+    /** An executor that queues tasks until the test runs them. */
     static final class Loop implements Executor {
         final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
         int executed;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/** KIP-98: what a broker promises to a producer with sequence numbers. */
+/** Tests the guarantees for idempotent producers (KIP-98). */
 final class IdempotenceTest {
     private static final long DAY = 86_400_000_000_000L;
 

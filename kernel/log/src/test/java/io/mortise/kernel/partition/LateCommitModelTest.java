@@ -6,7 +6,8 @@ package io.mortise.kernel.partition;
 import java.util.List;
 
 /**
- * What is promised holds whenever batches are committed, also by topics that change their engine.
+ * Runs the log model with delayed commits, including topics that change their engine, to verify
+ * that the guarantees do not depend on when batches are committed.
  */
 final class LateCommitModelTest extends LogModelSuite {
     @Override

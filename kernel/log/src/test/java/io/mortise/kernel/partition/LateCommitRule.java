@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Never commits when it is asked, only some time after what {@link LocalCommitRule} waits for, as
- * if other nodes had to agree. Fails a test if a high watermark has moved without it.
+ * A commit rule that commits asynchronously, some time after {@link LocalCommitRule} would, as if
+ * other nodes had to agree. It fails the test if a high watermark advances without its commit.
  */
 final class LateCommitRule implements CommitRule {
     private final CommitRule local = new LocalCommitRule();
@@ -22,7 +22,7 @@ final class LateCommitRule implements CommitRule {
     /** Whether {@link #commitAll} does nothing. */
     boolean holds;
 
-    /** Everything below {@code end} that was appended under that epoch. */
+    /** The offsets below {@code end} that were appended in the given leader epoch. */
     private record Part(int leaderEpoch, long end) {
         Part with(Part other) {
             return other.leaderEpoch > leaderEpoch

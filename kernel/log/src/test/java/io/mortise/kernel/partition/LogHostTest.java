@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** Opening, closing, deleting, restarts, engines that come and go, retention, look-ups. */
+/**
+ * Tests opening, closing and deleting partitions, restarts, adding and removing engines, retention
+ * and offset lookups.
+ */
 final class LogHostTest {
     private static final long MINUTE = 60_000_000_000L;
 

@@ -22,9 +22,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What one partition should hold and answer, kept as plainly as possible. */
+/** A simple reference model of the expected contents and responses of one partition. */
 final class LogModel {
-    /** A batch that was placed. */
+    /** A batch that has been assigned offsets. */
     record Entry(
             long base, long end, int crc, int epoch, long producer, int producerEpoch, int first) {
         int records() {

@@ -29,8 +29,8 @@ import java.util.logging.Logger;
 import java.util.stream.LongStream;
 
 /**
- * Random appends, idempotent producers, failures, crashes and restarts against {@link LogModel}. A
- * failure names its seed.
+ * Compares a partition with {@link LogModel} under random appends, idempotent producers, failures,
+ * crashes and restarts. A failure reports its seed.
  */
 public abstract class LogModelSuite {
     /** Failures are on purpose here; their stacks would drown everything else. */

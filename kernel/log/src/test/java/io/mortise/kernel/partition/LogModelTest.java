@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.partition;
 
-/** The kernel's half alone: over an engine that is as plain as may be. */
+/** Runs the log model on a minimal engine, so that it tests only the kernel's logic. */
 final class LogModelTest extends LogModelSuite {
     @Override
     protected EngineUnderTest engine(long seed) {

@@ -11,7 +11,9 @@ import io.mortise.spi.broker.Partition.Origin;
 import io.mortise.spi.record.BatchHeader;
 import io.netty.buffer.ByteBuf;
 
-/** Transactions for tests of other packages: no client can begin or end one yet. */
+/**
+ * Writes transactional records and markers directly to a partition, for tests in other packages.
+ */
 public final class Markers {
     private Markers() {}
 

@@ -38,11 +38,11 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An engine whose "disk" outlives it: what was forced is found again by the next engine opened on
- * it, what was not is lost. Rounds can be made to fail.
+ * An in-memory engine with a simulated disk that outlives it. The next engine opened on that disk
+ * finds the forced data, and the rest is lost. Tests can make write rounds fail.
  */
 final class MemoryEngine implements StorageEngineProvider, EngineUnderTest {
-    /** Which call fails next. */
+    /** Selects the engine call that fails next. */
     enum Failure {
         APPEND,
         FLUSH,

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** What a newer version of the broker wrote is refused, by both numbers, and left as it is. */
+/**
+ * Verifies that files written by a newer broker are left unchanged and are refused with a message
+ * that names both format versions.
+ */
 class NewerFilesTest {
     private static final String EPOCH = "epoch";
     private static final int NEWER = 99;

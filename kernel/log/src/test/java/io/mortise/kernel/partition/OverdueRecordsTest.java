@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.concurrent.TimeUnit;
 
-/** Retention by time where timestamps cannot be right, and where records trickle in. */
+/** Tests time-based retention with invalid timestamps and with slowly arriving records. */
 final class OverdueRecordsTest {
     private static final long DAY = TimeUnit.DAYS.toMillis(1);
 

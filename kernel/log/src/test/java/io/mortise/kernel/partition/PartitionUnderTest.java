@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One partition on one thread, for tests that hold it against another implementation. */
+/** A single-threaded partition for tests that compare it with another implementation. */
 public final class PartitionUnderTest implements AutoCloseable {
     private static final long MINUTE_NANOS = 60_000_000_000L;
 

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What retention lets go, and who may keep it from that. */
+/** Tests which records retention deletes and how holds delay it. */
 final class RetentionTest {
     private static final long MINUTE = 60_000_000_000L;
 

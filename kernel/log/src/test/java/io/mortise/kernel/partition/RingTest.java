@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Memory: bounded, shared, given up oldest first, never before it is written. */
+/**
+ * Verifies that ring memory is bounded and shared, and that chunks are evicted oldest first and
+ * only after they are written.
+ */
 final class RingTest {
     private static final int KIB = 1024;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The partition's share of transactions: what is open, what was aborted, who may end it. */
+/** Tests how a partition tracks open and aborted transactions and which markers may end them. */
 final class TransactionTest {
     private final HandDriven world = new HandDriven().withEngine();
     private PartitionLog log = world.open(0);

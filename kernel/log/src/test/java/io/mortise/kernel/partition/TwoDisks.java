@@ -39,8 +39,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * A host over a data directory and others, each on a disk of its own that may fail, be taken out
- * and put elsewhere; on one thread.
+ * A single-threaded {@link LogHost} fixture with a data directory and further log directories. Each
+ * is on its own disk, which a test can fail, unmount or mount elsewhere.
  */
 final class TwoDisks implements LeadershipListener, AutoCloseable {
     static final String CLUSTER = "cluster-of-these-tests";

@@ -24,15 +24,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * All metrics of the broker. Any thread. Two versions of a plugin may have the same meter for a
- * while, so a meter goes with its last owner.
+ * The registry of all broker metrics. Thread-safe. Two versions of a plugin may share a meter
+ * during an upgrade, so a meter is removed only when its last owner releases it.
  */
 public final class BrokerMetrics implements AutoCloseable {
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Map<Key, Shared> shared = new HashMap<>();
 
-    /** What counters had counted when their last owner ended, by name. */
+    /** The final values of counters whose last owner has released them, summed by name. */
     private final Map<String, Double> retired = new HashMap<>();
 
     private final MeteredScope kernel = new MeteredScope(this);
@@ -40,11 +40,11 @@ public final class BrokerMetrics implements AutoCloseable {
     /** Name and labels of a meter. */
     record Key(String name, Tags labels) {}
 
-    /** A meter and how many have it. */
+    /** A meter and its reference count. */
     private static final class Shared {
         private final LongAdder sum = new LongAdder();
 
-        /** Where its owners have its value read, the newest last; none if it is counted here. */
+        /** The owners' value suppliers, newest last. Empty if the value is kept in {@code sum}. */
         private final Deque<DoubleSupplier> sources = new ConcurrentLinkedDeque<>();
 
         private final Meter meter;
@@ -60,24 +60,24 @@ public final class BrokerMetrics implements AutoCloseable {
         }
     }
 
-    /** For the kernel's own parts. */
+    /** Returns the scope for the kernel's own metrics. */
     public MeteredScope kernel() {
         return kernel;
     }
 
-    /** For one run of a plugin: closing it takes its metrics back. */
+    /** Creates a scope, for example for one run of a plugin. Closing it releases its metrics. */
     public MeteredScope scope() {
         return new MeteredScope(this);
     }
 
-    /** Everything, in Prometheus' text format 0.0.4. */
+    /** Returns all metrics in the Prometheus text format 0.0.4. */
     public String text() {
         return registry.scrape();
     }
 
     /**
-     * Reads the counters and gauges of the wanted names and no others, each summed over its labels.
-     * Counters include what stopped plugins had counted, so they never fall.
+     * Reads the counters and gauges whose names match, each summed over its labels. Counters
+     * include the final values of stopped plugins, so they never decrease.
      */
     Readings read(Predicate<String> wanted) {
         Map<String, Double> values = new HashMap<>();
@@ -97,12 +97,15 @@ public final class BrokerMetrics implements AutoCloseable {
                         }
                     });
         }
-        // Not under the lock: a source may take one whose holder registers a meter.
+        // Read outside the lock: a supplier may wait for a thread that is registering a meter.
         later.forEach(it -> values.merge(it.getKey(), read(it.getValue()), Double::sum));
         return new Readings(values);
     }
 
-    /** As in a scrape, which also logs the failure: one plugin's gauge spoils no other figure. */
+    /**
+     * Returns the supplier's value, or NaN if it throws, so that one plugin's gauge cannot affect
+     * other values. A scrape does the same and also logs the failure.
+     */
     private static double read(DoubleSupplier source) {
         try {
             return source.getAsDouble();
@@ -120,7 +123,7 @@ public final class BrokerMetrics implements AutoCloseable {
         return own(key, held -> registerCounter(key, help, held)).sum;
     }
 
-    /** A counter that somebody else keeps. */
+    /** Registers a counter whose value is read from a supplier. */
     synchronized void counter(Key key, String help, DoubleSupplier value) {
         own(key, held -> registerCounter(key, help, held)).sources.add(value);
     }
@@ -137,7 +140,7 @@ public final class BrokerMetrics implements AutoCloseable {
         return (Timer) own(key, _ -> builder.register(registry)).meter;
     }
 
-    /** Of several owners, the newest one's value is shown. */
+    /** Registers a gauge. If it has several owners, the newest owner's value is reported. */
     synchronized void gauge(Key key, String help, DoubleSupplier value) {
         own(key, held -> registerGauge(key, help, held)).sources.add(value);
     }
@@ -149,7 +152,7 @@ public final class BrokerMetrics implements AutoCloseable {
                 .register(registry);
     }
 
-    /** Ends one owner's hold; {@code source} is null for meters that are counted here. */
+    /** Releases one owner's reference. {@code source} is null for a meter without a supplier. */
     synchronized void release(Key key, @Nullable DoubleSupplier source) {
         Shared held = shared.get(key);
         if (held == null) {

@@ -30,12 +30,12 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * How far consumer groups are behind. Their protocols are asked in the background, since a scrape
- * must not wait, and the less often the more groups there are. Clients choose the names of groups,
- * so only those furthest behind get series of their own.
+ * Reports the lag of consumer groups. The protocols are polled in the background, because a scrape
+ * must not block, and the interval grows with the number of groups. Clients choose group names, so
+ * only the groups with the highest lag get their own series.
  */
 public final class GroupMetrics implements AutoCloseable {
-    /** Groups that have series of their own. */
+    /** The maximum number of groups that get their own series. */
     static final int MOST_NAMED = 100;
 
     private static final int LONGEST_NAME = 255;
@@ -64,14 +64,14 @@ public final class GroupMetrics implements AutoCloseable {
     private volatile long lag;
     private volatile boolean closed;
 
-    // Of the task that asks.
+    // Used only by the polling task.
     private final Map<Name, Registration> series = new HashMap<>();
     private int ticksToSkip;
 
     /**
-     * Asks until it is closed.
+     * Starts polling, which continues until this object is closed.
      *
-     * @param protocols that have groups, of the plugins that run now
+     * @param protocols supplies the running protocols that have consumer groups
      */
     public GroupMetrics(
             BrokerMetrics metrics,
@@ -105,7 +105,10 @@ public final class GroupMetrics implements AutoCloseable {
             }
             show(all);
         } catch (TimeoutException slow) {
-            LOG.debug("Consumer groups do not answer; their metrics stay as they are", slow);
+            LOG.debug(
+                    "The query for consumer groups timed out; their metrics keep the previous"
+                            + " values",
+                    slow);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -124,18 +127,23 @@ public final class GroupMetrics implements AutoCloseable {
         }
     }
 
-    /** Null if it is refused: the group was deleted meanwhile, or its plugin stops. */
+    /**
+     * Waits for a query's result. Returns null if the query failed, for example because the group
+     * was deleted or its plugin is stopping.
+     */
     private static <T> @Nullable T answer(CompletionStage<T> asked)
             throws InterruptedException, TimeoutException {
         try {
             return asked.toCompletableFuture().get(TICK_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException refused) {
-            LOG.debug("A consumer group is left out of the metrics", refused);
+            LOG.debug(
+                    "A consumer group is omitted from the metrics because its query failed",
+                    refused);
             return null;
         }
     }
 
-    /** What retention has deleted is not waited for. */
+    /** Returns the lag in one partition, excluding records that retention has deleted. */
     private long lag(TenantId tenant, Position position) {
         Topic topic = topics.find(tenant, position.topic());
         Partition log =
@@ -152,7 +160,7 @@ public final class GroupMetrics implements AutoCloseable {
     }
 
     private void show(List<State> all) {
-        // Groups of two protocols that have one name share their series.
+        // Groups with the same name in different protocols share one series.
         Map<Name, State> byName = new HashMap<>();
         all.forEach(it -> byName.merge(it.name(), it, State::plus));
         Map<Name, State> furthest = new HashMap<>();

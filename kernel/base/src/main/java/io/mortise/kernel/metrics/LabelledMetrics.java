@@ -8,13 +8,15 @@ import io.mortise.spi.plugin.Metrics;
 import java.util.Arrays;
 import java.util.function.DoubleSupplier;
 
-/** Metrics that all get some more labels. */
+/** A {@code Metrics} decorator that adds fixed labels to every meter. */
 public final class LabelledMetrics implements Metrics {
     private final Metrics metrics;
     private final String[] more;
 
     /**
-     * @param more name, value, name, value
+     * Creates the decorator.
+     *
+     * @param more the additional labels, as alternating names and values
      */
     public LabelledMetrics(Metrics metrics, String... more) {
         this.metrics = metrics;

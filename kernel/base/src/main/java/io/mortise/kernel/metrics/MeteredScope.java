@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 
-/** Metrics that go together when their owner ends. */
+/** A set of meters with one owner, which are released together when the scope is closed. */
 public final class MeteredScope implements Metrics, Registration {
     private final BrokerMetrics metrics;
     private final Queue<Registration> owned = new ConcurrentLinkedQueue<>();
@@ -30,7 +30,7 @@ public final class MeteredScope implements Metrics, Registration {
         return new Counted(sum);
     }
 
-    /** A counter that somebody else keeps: it is read when someone looks, and only grows. */
+    /** Registers a counter that is read from {@code value} on demand. It must never decrease. */
     void counter(String name, String help, DoubleSupplier value, String... labels) {
         var key = new Key(name, Tags.of(labels));
         metrics.counter(key, help, value);
@@ -65,7 +65,7 @@ public final class MeteredScope implements Metrics, Registration {
         }
     }
 
-    /** A counter; the sum belongs to the kernel and outlives one run of a plugin. */
+    /** A counter whose sum belongs to the kernel and can outlive one run of a plugin. */
     private record Counted(LongAdder sum) implements Counter {
         @Override
         public void add(long amount) {

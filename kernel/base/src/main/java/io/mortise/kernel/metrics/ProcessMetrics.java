@@ -10,11 +10,11 @@ import java.lang.management.MemoryMXBean;
 import java.lang.management.RuntimeMXBean;
 import java.lang.management.ThreadMXBean;
 
-/** The process as the JVM sees it; read only when someone looks. */
+/** Metrics of the JVM process, read on demand. */
 public final class ProcessMetrics {
     private ProcessMetrics() {}
 
-    /** Registers them. */
+    /** Registers the process metrics in the given scope. */
     public static void register(MeteredScope metrics) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();

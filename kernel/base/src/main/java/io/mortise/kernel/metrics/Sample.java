@@ -5,18 +5,18 @@ package io.mortise.kernel.metrics;
 import java.util.Map;
 
 /**
- * The broker at one moment, with its rates since the sample before. The members are those of {@code
- * GET /api/v1/statistics}.
+ * A snapshot of broker statistics, with rates since the previous sample. The components are the
+ * fields of {@code GET /api/v1/statistics}.
  *
- * @param time milliseconds since 1970
- * @param protocols by name
- * @param topics of all tenants, without the broker's own
- * @param sessions connected, or kept for a client that is away
- * @param retained retained messages
- * @param queuedMessages in queues: ready, in flight or delayed
- * @param appendedBytes per second, to all logs
- * @param heapBytes in use
- * @param cpu cores that the process kept busy
+ * @param time milliseconds since the epoch
+ * @param protocols the traffic by protocol name
+ * @param topics the number of topics of all tenants, excluding internal topics
+ * @param sessions the number of sessions, connected or disconnected
+ * @param retained the number of retained messages
+ * @param queuedMessages the number of ready, in-flight and delayed messages in queues
+ * @param appendedBytes bytes appended to all logs per second
+ * @param heapBytes the heap in use
+ * @param cpu the average number of cores that the process used
  */
 public record Sample(
         long time,

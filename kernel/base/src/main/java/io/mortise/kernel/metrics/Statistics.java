@@ -17,15 +17,15 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Samples of the last hour, in memory. A protocol is whatever has a counter {@code
- * mortise_NAME_publishes_total}. Only figures that are kept ready are read, so a sample costs the
- * same however many topics and sessions there are. Any thread.
+ * Keeps the samples of the last hour in memory. Every counter named {@code
+ * mortise_NAME_publishes_total} defines a protocol. Only precomputed values are read, so the cost
+ * of a sample does not depend on the number of topics or sessions. Thread-safe.
  */
 public final class Statistics implements AutoCloseable {
-    /** Between two samples. */
+    /** The interval between samples. */
     public static final long INTERVAL_MILLIS = 5_000;
 
-    /** How far back samples are kept. */
+    /** How long samples are retained. */
     public static final long KEPT_SECONDS = 3_600;
 
     private static final long KEPT_SAMPLES = KEPT_SECONDS * 1_000 / INTERVAL_MILLIS;
@@ -66,22 +66,25 @@ public final class Statistics implements AutoCloseable {
     private final Deque<Sample> samples = new ArrayDeque<>();
     private final Registration sampling;
 
-    /** Number of the next sample. It begins at the time, so those of an earlier run are lower. */
+    /**
+     * The sequence number of the next sample. It starts at the wall-clock time, so that the numbers
+     * of an earlier broker run are lower.
+     */
     private long next;
 
-    // Of the task that samples.
+    // Used only by the sampling task.
     private Readings before;
     private long beforeNanos;
 
     /**
-     * Some samples.
+     * A range of consecutive samples.
      *
-     * @param next to ask with for those that come after them
-     * @param samples oldest first
+     * @param next the sequence number with which to request later samples
+     * @param samples the samples, oldest first
      */
     public record Excerpt(long intervalMillis, long next, List<Sample> samples) {}
 
-    /** Takes the first sample now, which has no rates, and further ones until it is closed. */
+    /** Takes the first sample, whose rates are zero, and samples periodically until closed. */
     public Statistics(BrokerMetrics metrics, Clock clock, Scheduler scheduler) {
         this.metrics = metrics;
         this.clock = clock;
@@ -94,10 +97,11 @@ public final class Statistics implements AutoCloseable {
     }
 
     /**
-     * The newest samples.
+     * Returns the newest samples.
      *
-     * @param from {@link Excerpt#next} of an earlier answer; any other number gives all
-     * @param seconds how far back at most
+     * @param from {@link Excerpt#next} of an earlier result; a number outside the retained range
+     *     selects all samples
+     * @param seconds the maximum age of the samples
      */
     public synchronized Excerpt since(long from, long seconds) {
         long fresh = from > next ? KEPT_SAMPLES : next - from;
@@ -162,7 +166,7 @@ public final class Statistics implements AutoCloseable {
                 rate(prefix + SENT, now, seconds));
     }
 
-    /** To three decimals, which keeps answers short. */
+    /** Returns a rate rounded to three decimals, which keeps responses short. */
     private double rate(String name, Readings now, double seconds) {
         return Math.rint(now.rate(name, before, seconds) * 1_000) / 1_000;
     }

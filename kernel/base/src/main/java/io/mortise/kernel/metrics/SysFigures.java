@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * The metrics of MQTT and its sessions under the names, and in the formats, that mosquitto has
- * below {@code $SYS/broker/}. docs/administration/monitoring.md lists them. One thread at a time.
+ * Publishes MQTT and session metrics with the names and formats that Mosquitto uses below {@code
+ * $SYS/broker/}. They are listed in docs/administration/monitoring.md. Not thread-safe.
  */
 public final class SysFigures {
     private static final String CONNECTED = "mortise_session_connected";
@@ -31,7 +31,7 @@ public final class SysFigures {
     private static final String DELIVERIES = "mortise_mqtt_deliveries_total";
     private static final String DROPPED = "mortise_session_qos0_dropped_messages_total";
 
-    /** The sum of some metrics. */
+    /** A {@code $SYS} topic whose value is the sum of the given metrics. */
     private record Figure(String topic, List<String> metrics) {
         Figure(String topic, String... metrics) {
             this(topic, List.of(metrics));
@@ -71,7 +71,7 @@ public final class SysFigures {
                             "publish/bytes/received", "mortise_mqtt_received_payload_bytes_total"),
                     new Figure("publish/bytes/sent", "mortise_mqtt_sent_payload_bytes_total"));
 
-    /** Counters whose growth per minute is shown as a moving average. */
+    /** Counters whose increase per minute is published as a moving average. */
     private static final List<Figure> LOADS =
             List.of(
                     new Figure("load/messages/received", PACKETS_IN),
@@ -112,11 +112,12 @@ public final class SysFigures {
     }
 
     /**
-     * Tells every figure now, then at each interval those that have changed, until it is closed.
+     * Reports all values now, and then the changed values at each interval until the returned
+     * registration is closed.
      *
-     * @param intervalSeconds 0: nothing is told at all
-     * @param version of Mortise
-     * @param changed gets the topic below {@code $SYS/broker/}, and its text
+     * @param intervalSeconds the interval, or 0 to report nothing
+     * @param version the Mortise version
+     * @param changed receives the topic below {@code $SYS/broker/} and its payload
      */
     public static Registration start(
             BrokerMetrics metrics,
@@ -151,7 +152,7 @@ public final class SysFigures {
         beforeNanos = nowNanos;
     }
 
-    /** Moves the averages towards the rate of the past minutes, as Unix does with its load. */
+    /** Updates the exponential moving averages with the latest rate, like Unix load averages. */
     private void average(String load, double perMinute, double minutes) {
         for (int span : LOAD_MINUTES) {
             String topic = load + "/" + span + "min";

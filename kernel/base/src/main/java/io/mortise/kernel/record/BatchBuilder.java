@@ -10,11 +10,13 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds one uncompressed batch, record by record, at the end of a buffer that the caller owns. The
- * batch carries {@link BatchFormat#BROKER_BUILT}, no producer id, and offsets from zero; stamping
- * base offset and leader epoch later leaves the checksum right.
+ * Builds one uncompressed batch, record by record, at the end of a buffer that the caller owns. By
+ * default the batch has the attribute {@link BatchFormat#BROKER_BUILT}, no producer id, and offsets
+ * starting at zero. Setting the base offset and leader epoch later does not invalidate the
+ * checksum.
  *
- * <p>Reusable: {@link #begin}, any number of {@link #append}, {@link #finish}. Not thread-safe.
+ * <p>Reusable: call {@link #begin}, {@link #append} any number of times, then {@link #finish}. Not
+ * thread-safe.
  */
 public final class BatchBuilder {
     private static final int MAX_INT_VARINT = 5;
@@ -28,12 +30,12 @@ public final class BatchBuilder {
     private int attributes;
     private int rank;
 
-    /** Starts a batch at the writer index of {@code target}, which stays the caller's. */
+    /** Starts a batch at the writer index of {@code target}. The caller keeps ownership. */
     public void begin(ByteBuf target) {
         begin(target, BatchFormat.BROKER_BUILT);
     }
 
-    /** As {@link #begin(ByteBuf)} with attribute bits of the caller's choice. */
+    /** Like {@link #begin(ByteBuf)}, with the given attribute bits. */
     public void begin(ByteBuf target, int attributes) {
         this.out = target;
         this.start = target.writerIndex();
@@ -49,33 +51,33 @@ public final class BatchBuilder {
         this.rank = rank;
     }
 
-    /** How many records were appended since {@link #begin}. */
+    /** Returns the number of records appended since {@link #begin}. */
     public int count() {
         return count;
     }
 
-    /** Bytes of the batch so far, header included. */
+    /** Returns the current size of the batch, including its header. */
     public int sizeBytes() {
         return out.writerIndex() - start;
     }
 
     /**
-     * An upper bound of the bytes that a record takes.
+     * Returns an upper bound for the encoded size of a record.
      *
-     * @param headerBytes bytes of the encoded headers, without their count
+     * @param headerBytes the size of the encoded headers, excluding the header count
      */
     public static int maxRecordBytes(int keyBytes, int valueBytes, int headerBytes) {
         return keyBytes + valueBytes + headerBytes + 4 * MAX_INT_VARINT + 11;
     }
 
     /**
-     * Appends one record; key, value and headers are borrowed and copied.
+     * Appends one record. The key, value and headers are borrowed and copied.
      *
      * @param timestampMillis milliseconds since the epoch
      * @param keyLength -1 for a null key
-     * @param value its readable bytes; null for a null value
-     * @param headers header entries as {@link HeaderEncoder} lays them out
-     * @return the record's offset counted from the batch's first
+     * @param value a buffer whose readable bytes are the value, or null for a null value
+     * @param headers the headers as encoded by {@link HeaderEncoder}
+     * @return the record's offset relative to the first record of the batch
      */
     public int append(
             long timestampMillis,
@@ -122,7 +124,7 @@ public final class BatchBuilder {
         return count++;
     }
 
-    /** As above for a key in a buffer, whose readable bytes count. */
+    /** Appends one record whose key is the readable bytes of {@code key}. */
     public int append(
             long timestampMillis,
             @Nullable ByteBuf key,
@@ -135,7 +137,7 @@ public final class BatchBuilder {
     }
 
     /**
-     * Writes header and checksum.
+     * Writes the batch header and checksum.
      *
      * @return the batch's size in bytes
      */
@@ -143,12 +145,12 @@ public final class BatchBuilder {
         return finish(-1, (short) -1);
     }
 
-    /** The same for a batch in the name of a producer, without a sequence number. */
+    /** Finishes a batch that has a producer id but no sequence number, and returns its size. */
     public int finish(long producerId, short producerEpoch) {
         return finish(producerId, producerEpoch, -1);
     }
 
-    /** The same with the sequence number of its first record. */
+    /** Finishes a batch whose first record has the given sequence number, and returns its size. */
     public int finish(long producerId, short producerEpoch, int sequence) {
         int size = sizeBytes();
         out.setInt(start + BatchFormat.LENGTH, size - BatchFormat.LENGTH_OVERHEAD);

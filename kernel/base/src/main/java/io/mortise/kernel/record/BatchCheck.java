@@ -8,17 +8,17 @@ import io.netty.buffer.ByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
-/** Checks foreign bytes before anyone trusts them; never throws on what it is given. */
+/** Validates untrusted record batches. Invalid input yields a fault, never an exception. */
 public final class BatchCheck {
     private static final int HIGHEST_COMPRESSION = 4;
 
     private BatchCheck() {}
 
     /**
-     * Checks size, version, codec number, counts and checksum of the batch at {@code index}; looks
-     * at no record.
+     * Checks the size, version, codec, counts and checksum of the batch at {@code index}, without
+     * parsing its records.
      *
-     * @param available bytes that may be read from {@code index}
+     * @param available the number of bytes that may be read from {@code index}
      */
     public static BatchFault header(ByteBuf buffer, int index, int available) {
         if (available < BatchFormat.HEADER_BYTES) {
@@ -50,10 +50,10 @@ public final class BatchCheck {
     }
 
     /**
-     * Checks a producer's batch wholly: what {@link #header} checks, then every record, with offset
-     * deltas 0, 1, 2 ... up to the last.
+     * Fully validates a producer's batch: the checks of {@link #header}, then every record. The
+     * offset deltas must be consecutive and start at 0.
      *
-     * @param maxDecompressedBytes bound of the records once decompressed
+     * @param maxDecompressedBytes the maximum total size of the decompressed records
      */
     public static BatchFault produced(
             ByteBuf buffer,
@@ -103,7 +103,7 @@ public final class BatchCheck {
             }
             cursor.headers(headers);
             while (headers.next()) {
-                // only whether they can be read
+                // Only check that the headers can be parsed.
             }
             if (headers.malformed()) {
                 return BatchFault.MALFORMED_RECORD;

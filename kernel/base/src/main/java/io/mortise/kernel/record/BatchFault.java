@@ -3,9 +3,9 @@
 
 package io.mortise.kernel.record;
 
-/** What is wrong with bytes that should be a batch. */
+/** The result of validating a record batch. */
 public enum BatchFault {
-    /** Nothing. */
+    /** The batch is valid. */
     NONE,
     /** Fewer bytes than the batch declares. */
     TRUNCATED,
@@ -13,12 +13,12 @@ public enum BatchFault {
     UNSUPPORTED_MAGIC,
     /** The checksum does not match. */
     CORRUPT,
-    /** A codec number that does not exist. */
+    /** The compression codec is unknown. */
     UNKNOWN_COMPRESSION,
     /** Record count and last offset delta contradict each other or the records. */
     BAD_COUNT,
-    /** A record or its compression cannot be read. */
+    /** A record cannot be parsed or decompressed. */
     MALFORMED_RECORD,
-    /** The records would be larger than the bound once decompressed. */
+    /** The decompressed records would exceed the size limit. */
     TOO_LARGE
 }

@@ -9,9 +9,10 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Where the fields of a record batch v2 lie, and how to read and stamp them in place. Every method
- * borrows the buffer and takes the absolute index of the batch's first byte; none moves the
- * buffer's own indexes. Readers trust that at least {@link #HEADER_BYTES} bytes are there.
+ * The layout of a v2 record batch, with methods that read and set its fields in place. Every method
+ * borrows the buffer, takes the absolute index of the batch's first byte, and leaves the buffer's
+ * reader and writer indexes unchanged. The caller must ensure that at least {@link #HEADER_BYTES}
+ * bytes are present.
  *
  * <p>Source: Apache Kafka, "Message Format", {@code DefaultRecordBatch}.
  */
@@ -22,25 +23,25 @@ public final class BatchFormat {
     /** Bytes that the length field does not count: base offset and the length itself. */
     public static final int LENGTH_OVERHEAD = 12;
 
-    /** The only version that logs hold. */
+    /** The only format version that is stored in logs. */
     public static final byte MAGIC = 2;
 
     /** Attribute bits of the codec. */
     public static final int COMPRESSION_MASK = 0x07;
 
-    /** Attribute bit: the timestamp is the broker's. */
+    /** Attribute bit: the broker assigned the timestamp. */
     public static final int LOG_APPEND_TIME = 1 << 3;
 
     /** Attribute bit: part of a transaction. */
     public static final int TRANSACTIONAL = 1 << 4;
 
-    /** Attribute bit: a marker, no message. */
+    /** Attribute bit: the batch holds a control record instead of messages. */
     public static final int CONTROL = 1 << 5;
 
     /** Attribute bit: the base timestamp is a delete horizon. */
     public static final int DELETE_HORIZON = 1 << 6;
 
-    /** Attribute bit: built by the broker; only here are {@code m.*} headers believed. */
+    /** Attribute bit: built by the broker. {@code m.*} headers are trusted only if it is set. */
     public static final int BROKER_BUILT = 1 << 14;
 
     static final int BASE_OFFSET = 0;
@@ -89,7 +90,7 @@ public final class BatchFormat {
         return attributes(buffer, index) & COMPRESSION_MASK;
     }
 
-    /** Whether the batch is a marker. */
+    /** Returns true if the batch is a control batch. */
     public static boolean control(ByteBuf buffer, int index) {
         return (attributes(buffer, index) & CONTROL) != 0;
     }
@@ -109,7 +110,7 @@ public final class BatchFormat {
         return (attributes(buffer, index) & TRANSACTIONAL) != 0;
     }
 
-    /** The idempotent producer, or -1. */
+    /** The id of the idempotent producer, or -1. */
     public static long producerId(ByteBuf buffer, int index) {
         return buffer.getLong(index + PRODUCER_ID);
     }
@@ -119,14 +120,17 @@ public final class BatchFormat {
         return buffer.getShort(index + PRODUCER_EPOCH);
     }
 
-    /** When tombstones and markers of the batch may go (KIP-534); -1: that is not yet known. */
+    /**
+     * Returns the time from which compaction may remove the batch's tombstones and markers
+     * (KIP-534), or -1 if it has not been set.
+     */
     public static long deleteHorizon(ByteBuf buffer, int index) {
         return (attributes(buffer, index) & DELETE_HORIZON) == 0
                 ? -1
                 : baseTimestamp(buffer, index);
     }
 
-    /** Milliseconds since the epoch that record timestamps count from. */
+    /** The base for the records' timestamp deltas, in milliseconds since the epoch. */
     public static long baseTimestamp(ByteBuf buffer, int index) {
         return buffer.getLong(index + BASE_TIMESTAMP);
     }
@@ -136,17 +140,17 @@ public final class BatchFormat {
         return buffer.getLong(index + MAX_TIMESTAMP);
     }
 
-    /** How many records the header declares. */
+    /** The number of records that the header declares. */
     public static int recordCount(ByteBuf buffer, int index) {
         return buffer.getInt(index + RECORD_COUNT);
     }
 
-    /** Under which its partition's leader took it. */
+    /** The epoch of the partition leader that appended the batch. */
     public static int leaderEpoch(ByteBuf buffer, int index) {
         return buffer.getInt(index + LEADER_EPOCH);
     }
 
-    /** Stamps base offset and leader epoch; both lie outside the checksum. */
+    /** Sets the base offset and leader epoch, which the checksum does not cover. */
     public static void stamp(ByteBuf buffer, int index, long baseOffset, int leaderEpoch) {
         buffer.setLong(index + BASE_OFFSET, baseOffset);
         buffer.setInt(index + LEADER_EPOCH, leaderEpoch);
@@ -157,7 +161,7 @@ public final class BatchFormat {
         return buffer.getInt(index + CRC);
     }
 
-    /** The checksum over everything behind it. */
+    /** Computes the CRC-32C of all bytes after the checksum field. */
     public static int computeCrc(ByteBuf buffer, int index, int sizeBytes) {
         return crc32c(buffer, index + ATTRIBUTES, sizeBytes - ATTRIBUTES);
     }

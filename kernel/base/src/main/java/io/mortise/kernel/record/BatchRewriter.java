@@ -9,13 +9,14 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 
 /**
- * Writes a batch again with some of its records only. What readers go by stays: first and last
- * offset, epoch, producer and sequence, the records' own offsets and timestamps, the codec.
+ * Copies a batch with a subset of its records. The copy preserves the first and last offset, the
+ * epoch, the producer and sequence, each record's offset and timestamp, and the codec.
  *
- * <p>Reusable: {@link #begin}, any number of {@link #keep}, {@link #finish}. Not thread-safe.
+ * <p>Reusable: call {@link #begin}, {@link #keep} any number of times, then {@link #finish}. Not
+ * thread-safe.
  */
 public final class BatchRewriter {
-    /** The base timestamp is no delete horizon. */
+    /** Passed to {@code begin} to set no new delete horizon. */
     public static final long NO_HORIZON = -1;
 
     private static final int NO_TIMESTAMP = -1;
@@ -31,8 +32,8 @@ public final class BatchRewriter {
     /**
      * Begins a copy of the batch at {@code at}, which is borrowed until {@link #finish}.
      *
-     * @param newHorizonMillis the delete horizon that the copy is to carry from now on; {@link
-     *     #NO_HORIZON}: the one that the batch has, if it has one
+     * @param newHorizonMillis the delete horizon of the copy, or {@link #NO_HORIZON} to keep the
+     *     source batch's horizon, if any
      */
     public void begin(ByteBuf batch, int at, long newHorizonMillis) {
         source = batch;
@@ -47,7 +48,7 @@ public final class BatchRewriter {
                         : newHorizonMillis;
     }
 
-    /** Keeps the record that {@code cursor} stands on, which walks the batch that was begun. */
+    /** Copies the current record of {@code cursor}, which must iterate over the source batch. */
     public void keep(RecordCursor cursor) {
         long timestamp = cursor.timestampMillis();
         maxTimestamp = Math.max(maxTimestamp, timestamp);
@@ -60,7 +61,7 @@ public final class BatchRewriter {
         }
     }
 
-    /** As it was, but for the timestamp's distance from the base. */
+    /** Copies the current record with a new timestamp delta. */
     private void keepMoved(RecordCursor cursor, long timestampDelta) {
         ByteBuf bytes = cursor.buffer();
         int tailFrom = cursor.keyFieldIndex();
@@ -74,12 +75,12 @@ public final class BatchRewriter {
         records.writeBytes(bytes, tailFrom, tail);
     }
 
-    /** How many records were kept. */
+    /** Returns the number of records kept. */
     public int count() {
         return count;
     }
 
-    /** The copy; one without records if none was kept. */
+    /** Returns the copy, which is an empty batch if no record was kept. */
     public ByteBuffer finish() {
         int attributes = BatchFormat.attributes(source, index);
         if (count == 0) {

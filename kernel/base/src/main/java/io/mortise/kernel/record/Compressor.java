@@ -17,7 +17,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.zip.GZIPOutputStream;
 
-/** Compresses records as Kafka's clients frame them; the way back is {@link Decompressor}. */
+/** Compresses records with the framing of Kafka's clients. The inverse of {@link Decompressor}. */
 final class Compressor {
     private static final int SNAPPY_BLOCK_BYTES = 32 * 1024;
 
@@ -28,7 +28,7 @@ final class Compressor {
         try (OutputStream stream = stream(codec, new ByteBufOutputStream(out))) {
             records.getBytes(records.readerIndex(), stream, records.readableBytes());
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // memory does not fail
+            throw new UncheckedIOException(e); // Not expected when writing to memory.
         }
     }
 
@@ -40,7 +40,7 @@ final class Compressor {
             case Decompressor.LZ4 ->
                     new LZ4FrameOutputStream(out, LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB);
             case Decompressor.ZSTD -> new ZstdOutputStreamNoFinalizer(out);
-            default -> throw new IllegalArgumentException("codec " + codec);
+            default -> throw new IllegalArgumentException("unknown compression codec " + codec);
         };
     }
 }

@@ -16,8 +16,8 @@ import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Decompresses the records of a batch, never past a bound, whatever sizes the bytes declare.
- * Refuses by value: a null result, with the reason in {@link #fault}. Not thread-safe.
+ * Decompresses the records of a batch up to a size limit, regardless of the sizes that the input
+ * declares. On failure it returns null, and {@link #fault} gives the reason. Not thread-safe.
  */
 public final class Decompressor {
     static final int GZIP = 1;
@@ -31,15 +31,17 @@ public final class Decompressor {
     private BatchFault fault = BatchFault.NONE;
 
     /**
-     * @param allocator where results come from
-     * @param maxBytes bound of one batch's records once decompressed
+     * Creates a decompressor.
+     *
+     * @param allocator allocates the result buffers
+     * @param maxBytes the maximum decompressed size of one batch's records
      */
     public Decompressor(ByteBufAllocator allocator, int maxBytes) {
         this.allocator = allocator;
         this.maxBytes = maxBytes;
     }
 
-    /** Why the last {@link #decompress} answered null. */
+    /** Returns the reason why the last {@link #decompress} returned null. */
     public BatchFault fault() {
         return fault;
     }
@@ -56,7 +58,7 @@ public final class Decompressor {
         return decompress(BatchFormat.compression(batch, index), batch, from, length);
     }
 
-    /** The same for bytes that are no batch; {@code codec} as in a batch's attributes. */
+    /** Decompresses a range of bytes. {@code codec} is numbered as in a batch's attributes. */
     public @Nullable ByteBuf decompress(int codec, ByteBuf source, int from, int length) {
         fault = BatchFault.NONE;
         ByteBuf out = allocator.heapBuffer(Math.min(maxBytes, Math.max(256, 4 * length)), maxBytes);
@@ -65,7 +67,7 @@ public final class Decompressor {
             fault = decode(codec, source, from, length, out);
             done = fault == BatchFault.NONE;
         } catch (IOException | RuntimeException | Error malformed) {
-            // codecs answer malformed input with whatever exception they like; a fatal one goes on
+            // Codecs throw arbitrary exceptions on malformed input. Only JVM errors are rethrown.
             if (malformed instanceof VirtualMachineError fatal) {
                 throw fatal;
             }

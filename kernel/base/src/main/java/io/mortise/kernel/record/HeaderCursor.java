@@ -7,8 +7,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 /**
- * Walks a record's headers without making objects; ranges are absolute indexes into {@link
- * #buffer()}, which is borrowed. Never throws on malformed bytes. Reusable; not thread-safe.
+ * Iterates over a record's headers without allocating. Indexes are absolute positions in {@link
+ * #buffer()}, which is borrowed. Never throws on malformed input. Reusable, but not thread-safe.
  */
 public final class HeaderCursor {
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
@@ -21,7 +21,7 @@ public final class HeaderCursor {
     private int valueIndex;
     private int valueLength;
 
-    /** Starts at {@code count} headers between {@code from} and {@code to}. */
+    /** Positions the cursor before the {@code count} headers from {@code from} to {@code to}. */
     public void reset(ByteBuf headers, int from, int to, int count) {
         this.buffer = headers;
         this.position = from;
@@ -30,7 +30,7 @@ public final class HeaderCursor {
         this.malformed = false;
     }
 
-    /** Moves to the next header; false at the end and on malformed bytes. */
+    /** Moves to the next header. Returns false at the end or on malformed input. */
     public boolean next() {
         if (malformed || remaining == 0) {
             return false;
@@ -45,32 +45,32 @@ public final class HeaderCursor {
         return !malformed;
     }
 
-    /** Whether the walk ended at bytes that are no header. */
+    /** Returns true if the iteration stopped at a malformed header. */
     public boolean malformed() {
         return malformed;
     }
 
-    /** What the ranges point into; borrowed. */
+    /** Returns the borrowed buffer that the indexes refer to. */
     public ByteBuf buffer() {
         return buffer;
     }
 
-    /** Where the name starts. */
+    /** The index of the current header's name. */
     public int nameIndex() {
         return nameIndex;
     }
 
-    /** Bytes of the name. */
+    /** The length of the current header's name in bytes. */
     public int nameLength() {
         return nameLength;
     }
 
-    /** Where the value starts. */
+    /** The index of the current header's value. */
     public int valueIndex() {
         return valueIndex;
     }
 
-    /** Bytes of the value; -1 for a null value. */
+    /** The length of the current header's value in bytes, or -1 for a null value. */
     public int valueLength() {
         return valueLength;
     }

@@ -8,7 +8,7 @@ import io.netty.buffer.ByteBufUtil;
 
 import org.jspecify.annotations.Nullable;
 
-/** Lays out record headers, one after the other, as a record holds them behind their count. */
+/** Encodes record headers in the form in which they follow the header count in a record. */
 public final class HeaderEncoder {
     private HeaderEncoder() {}
 

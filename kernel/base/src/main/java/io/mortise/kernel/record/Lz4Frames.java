@@ -10,8 +10,8 @@ import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4SafeDecompressor;
 
 /**
- * The LZ4 frame format (v1.5.1) with independent blocks, which is what Kafka's clients write. Block
- * and content checksums are passed over: the batch's own checksum covers them.
+ * Decodes the LZ4 frame format (v1.5.1) with independent blocks, as Kafka's clients write it. Block
+ * and content checksums are skipped, because the batch checksum covers the same bytes.
  */
 final class Lz4Frames {
     private static final int MAGIC = 0x184D2204;

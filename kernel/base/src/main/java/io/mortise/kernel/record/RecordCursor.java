@@ -7,11 +7,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 /**
- * Walks the records of one batch without making objects. Borrows the buffer from {@code reset}
- * until the next {@code reset}; ranges are absolute indexes into {@link #buffer()}. Never throws on
- * malformed bytes: {@link #next} answers false and {@link #malformed} true.
+ * Iterates over the records of one batch without allocating. The buffer is borrowed from one {@code
+ * reset} to the next, and indexes are absolute positions in {@link #buffer()}. Never throws on
+ * malformed input: {@link #next} returns false and {@link #malformed} returns true.
  *
- * <p>Reusable; not thread-safe.
+ * <p>Reusable, but not thread-safe.
  */
 public final class RecordCursor {
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
@@ -45,8 +45,8 @@ public final class RecordCursor {
     }
 
     /**
-     * Starts at the first record of the batch at {@code index}, whose records, decompressed, lie
-     * between {@code from} and {@code to} of {@code records}.
+     * Starts at the first record of the batch at {@code index}, whose decompressed records are
+     * between {@code from} and {@code to} in {@code records}.
      */
     public void reset(ByteBuf batch, int index, ByteBuf records, int from, int to) {
         this.buffer = records;
@@ -66,7 +66,7 @@ public final class RecordCursor {
         this.malformed = remaining < 0 || from > limit;
     }
 
-    /** Lets go of the buffer. */
+    /** Drops the reference to the buffer. */
     public void clear() {
         buffer = Unpooled.EMPTY_BUFFER;
         remaining = 0;
@@ -76,27 +76,28 @@ public final class RecordCursor {
     }
 
     /**
-     * Goes on at a record that an earlier walk over the same bytes stood on.
+     * Resumes at a record that an earlier iteration over the same bytes visited.
      *
-     * @param recordIndex what {@link #recordIndex} said then, moved as far as the bytes have
-     * @param recordsLeft what {@link #remaining} said then, and that record itself
+     * @param recordIndex the value of {@link #recordIndex} at that record, adjusted if the bytes
+     *     have moved
+     * @param recordsLeft the value of {@link #remaining} at that record, plus one
      */
     public void seek(int recordIndex, int recordsLeft) {
         recordEnd = recordIndex;
         remaining = recordsLeft;
     }
 
-    /** Where the current record starts. */
+    /** The index of the current record's first byte. */
     public int recordIndex() {
         return recordStart;
     }
 
-    /** How many records the batch declares behind the current one. */
+    /** The number of records that the batch declares after the current one. */
     public int remaining() {
         return remaining;
     }
 
-    /** Moves to the next record; false at the end and on malformed bytes. */
+    /** Moves to the next record. Returns false at the end or on malformed input. */
     public boolean next() {
         if (malformed || remaining == 0) {
             return false;
@@ -137,17 +138,17 @@ public final class RecordCursor {
         return false;
     }
 
-    /** Whether the walk ended at bytes that are no record. */
+    /** Returns true if the iteration stopped at a malformed record. */
     public boolean malformed() {
         return malformed;
     }
 
-    /** Where the walk stands: the index behind the current record. */
+    /** The index after the current record's last byte. */
     public int endIndex() {
         return recordEnd;
     }
 
-    /** What the ranges point into; borrowed. */
+    /** Returns the borrowed buffer that the indexes refer to. */
     public ByteBuf buffer() {
         return buffer;
     }
@@ -157,7 +158,7 @@ public final class RecordCursor {
         return baseOffset + offsetDelta;
     }
 
-    /** The current record's offset, counted from its batch's first. */
+    /** The current record's offset relative to the batch's base offset. */
     public int offsetDelta() {
         return offsetDelta;
     }
@@ -189,37 +190,37 @@ public final class RecordCursor {
         return buffer.getByte(attributesIndex);
     }
 
-    /** Where what follows the offset starts: the length of the key. */
+    /** The index of the key length field, which follows the offset delta. */
     int keyFieldIndex() {
         return keyFieldIndex;
     }
 
-    /** Where the key starts. */
+    /** The index of the current record's key. */
     public int keyIndex() {
         return keyIndex;
     }
 
-    /** Bytes of the key; -1 for a null key. */
+    /** The length of the key in bytes, or -1 for a null key. */
     public int keyLength() {
         return keyLength;
     }
 
-    /** Where the value starts. */
+    /** The index of the current record's value. */
     public int valueIndex() {
         return valueIndex;
     }
 
-    /** Bytes of the value; -1 for a null value. */
+    /** The length of the value in bytes, or -1 for a null value. */
     public int valueLength() {
         return valueLength;
     }
 
-    /** How many headers the record declares. */
+    /** The number of headers that the record declares. */
     public int headerCount() {
         return headerCount;
     }
 
-    /** Where the headers start, behind their count; they end at {@link #endIndex}. */
+    /** The index of the first header, after the count. The headers end at {@link #endIndex}. */
     public int headersIndex() {
         return headersIndex;
     }

@@ -12,8 +12,8 @@ import org.xerial.snappy.Snappy;
 import java.io.IOException;
 
 /**
- * Snappy as Kafka frames it: xerial's header, then blocks behind a 32-bit length each; some clients
- * send one bare block instead.
+ * Decodes Snappy with Kafka's framing: the xerial header followed by blocks, each prefixed with a
+ * 32-bit length. Also accepts a single unframed block, which some clients send.
  */
 final class SnappyFrames {
     private static final byte[] MAGIC = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};

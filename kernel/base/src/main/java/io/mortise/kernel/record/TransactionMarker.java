@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * The control record that ends a producer's transaction in one partition (KIP-98): its key is
- * version and type, its value version and the coordinator's epoch. A commit marker also has a
- * header, which Kafka's clients ignore, with the offset of the transaction's first record.
+ * The control record that ends a producer's transaction in one partition (KIP-98). Its key holds a
+ * version and the type, and its value a version and the coordinator epoch. A commit marker also has
+ * a header with the offset of the transaction's first record, which Kafka's clients ignore.
  *
- * @param commit whether what the producer wrote counts
- * @param coordinatorEpoch of the transaction coordinator that decided it
+ * @param commit true for a commit, false for an abort
+ * @param coordinatorEpoch the epoch of the transaction coordinator that decided the outcome
  */
 public record TransactionMarker(
         long producerId, short producerEpoch, boolean commit, int coordinatorEpoch) {
-    /** In place of a first offset: the transaction has no records here, or the marker is silent. */
+    /** The first offset if the transaction has no records here or the marker does not state it. */
     public static final long NO_FIRST_OFFSET = -1;
 
     private static final byte[] FIRST_OFFSET = "first-offset".getBytes(US_ASCII);
@@ -32,7 +32,7 @@ public record TransactionMarker(
     private static final int KEY_BYTES = 2 * Short.BYTES;
     private static final int VALUE_BYTES = Short.BYTES + Integer.BYTES;
 
-    /** The batch that carries it; a new heap buffer. */
+    /** Encodes this marker as a control batch in a new heap buffer. */
     public ByteBuf batch(long timestampMillis) {
         ByteBuf target = Unpooled.buffer(128);
         var builder = new BatchBuilder();
@@ -49,7 +49,7 @@ public record TransactionMarker(
         return target;
     }
 
-    /** Writes where the transaction began into what {@link #batch} has made of a commit marker. */
+    /** Sets the transaction's first offset in a commit marker encoded by {@link #batch}. */
     public static void stampFirstOffset(ByteBuf batch, long firstOffset) {
         int index = batch.readerIndex();
         batch.setLong(batch.writerIndex() - Long.BYTES, firstOffset);
@@ -58,7 +58,10 @@ public record TransactionMarker(
                 BatchFormat.computeCrc(batch, index, batch.readableBytes()));
     }
 
-    /** Where the transaction of the marker at {@code index} began, or {@link #NO_FIRST_OFFSET}. */
+    /**
+     * Returns the offset of the first record of the transaction that the marker at {@code index}
+     * ends, or {@link #NO_FIRST_OFFSET}.
+     */
     public static long firstOffset(ByteBuf batch, int index) {
         var cursor = new RecordCursor();
         cursor.reset(batch, index);
@@ -81,7 +84,7 @@ public record TransactionMarker(
     /**
      * Reads the control batch at {@code index}.
      *
-     * @return null if it holds no marker of a transaction: none any more, or of another kind
+     * @return the marker, or null if the batch is empty or holds another kind of control record
      */
     public static @Nullable TransactionMarker read(ByteBuf batch, int index) {
         var cursor = new RecordCursor();

@@ -27,7 +27,7 @@ public final class Varint {
         out.writeByte(rest);
     }
 
-    /** Writes 1 to 10 bytes. */
+    /** Writes a long, using 1 to 10 bytes. */
     public static void writeLong(ByteBuf out, long value) {
         long rest = (value << 1) ^ (value >> 63);
         while ((rest & ~0x7FL) != 0) {
@@ -37,7 +37,7 @@ public final class Varint {
         out.writeByte((int) rest);
     }
 
-    /** Reads what {@link #writeLong} wrote, from a trusted source. */
+    /** Reads a value written by {@link #writeLong}. The input is trusted and not validated. */
     public static long readLong(ByteBuf in) {
         long zigzag = 0;
         for (int shift = 0; ; shift += 7) {

@@ -1,14 +1,14 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Kafka's record batch, version 2, as bytes: building, walking, checking and decompressing. Pure:
- * no class here keeps a thread, a clock or a file.
+ * Builds, iterates over, validates and decompresses Kafka's v2 record batches. No class here uses a
+ * thread, a clock or a file.
  *
  * <p>Imports no other package of the kernel.
  *
  * <ul>
- *   <li>Kafka's classes read what is built here, and the other way round; damaged bytes are
- *       answered with a fault, never an exception ({@code RecordFormatTest}).
+ *   <li>Kafka's classes can read the batches built here and vice versa, and corrupt input yields a
+ *       fault, never an exception ({@code RecordFormatTest}).
  * </ul>
  */
 @NullMarked

@@ -7,17 +7,20 @@ import io.netty.buffer.ByteBuf;
 
 import java.util.Arrays;
 
-/** A reusable address: bytes 0 to {@link #length} of {@link #bytes}. Not thread-safe. */
+/**
+ * A reusable buffer that holds an address in the first {@link #length} bytes of {@link #bytes}. Not
+ * thread-safe.
+ */
 public final class AddressBuffer {
     private byte[] bytes = new byte[256];
     private int length;
 
-    /** The bytes; replaced when they must grow, so do not keep them over a {@code set}. */
+    /** Returns the backing array. A call to {@code set} may replace it, so do not retain it. */
     public byte[] bytes() {
         return bytes;
     }
 
-    /** How many bytes count. */
+    /** Returns the length of the address in bytes. */
     public int length() {
         return length;
     }
@@ -35,14 +38,14 @@ public final class AddressBuffer {
     }
 
     /**
-     * Writes the address of a record.
+     * Sets this buffer to the address of a record.
      *
-     * @param topic the topic's name in bytes
-     * @param catchAll whether the topic is the tenant's catch-all
-     * @param keyIndex absolute index of the key in {@code key}
-     * @param keyLength bytes of the key, -1 for a null key
-     * @return false where the key is no legal address text: the address is then the topic alone,
-     *     and the key a property of the message
+     * @param topic the encoded topic name
+     * @param catchAll whether the topic is the tenant's catch-all topic
+     * @param keyIndex the absolute index of the key in {@code key}
+     * @param keyLength the length of the key, or -1 for a null key
+     * @return false if the key is not valid in an address; the address is then only the topic name,
+     *     and the key becomes a property of the message
      */
     public boolean set(byte[] topic, boolean catchAll, ByteBuf key, int keyIndex, int keyLength) {
         int prefix = catchAll ? 0 : topic.length + 1;

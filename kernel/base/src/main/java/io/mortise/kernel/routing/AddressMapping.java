@@ -4,20 +4,22 @@
 package io.mortise.kernel.routing;
 
 /**
- * The default mapping between addresses and records: the first level is the topic, the rest the
- * key, verbatim with its slashes; what cannot be a topic goes to the tenant's catch-all with the
- * whole address as its key.
+ * The default mapping between addresses and records. The first level is the topic, and the rest,
+ * including its slashes, is the key. If the first level is not a valid topic name, the record goes
+ * to the tenant's catch-all topic with the whole address as its key.
  */
 public final class AddressMapping {
-    /** What becomes of an address, by its first level alone. */
+    /** How an address is routed, based only on its first level. */
     public enum Kind {
         /** The first level names a topic, which may have to be created. */
         TOPIC,
-        /** The catch-all topic takes it. */
+        /** The message is stored in the catch-all topic. */
         CATCH_ALL,
-        /** The broker's own; publishing is refused. */
+        /** The first level names an internal topic, so publishing is refused. */
         INTERNAL,
-        /** {@code $...}: fanned out to whoever listens, never stored. */
+        /**
+         * The address starts with {@code $}. Messages go to live subscribers and are not stored.
+         */
         LIVE_ONLY
     }
 
@@ -25,7 +27,7 @@ public final class AddressMapping {
 
     private AddressMapping() {}
 
-    /** Index of the first separator at or behind {@code from}, or {@code end}. */
+    /** Returns the index of the first separator at or after {@code from}, or {@code end}. */
     public static int levelEnd(byte[] address, int from, int end) {
         int i = from;
         while (i < end && address[i] != SEPARATOR) {
@@ -35,8 +37,8 @@ public final class AddressMapping {
     }
 
     /**
-     * What the first level says; whether the named topic exists, collides or may still be created
-     * is for the caller to ask.
+     * Classifies an address by its first level. The caller must check whether the topic exists,
+     * collides with another, or may be created.
      */
     public static Kind kind(String firstLevel) {
         if (firstLevel.startsWith("$")) {

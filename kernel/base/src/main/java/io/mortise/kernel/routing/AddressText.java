@@ -4,21 +4,20 @@
 package io.mortise.kernel.routing;
 
 /**
- * Which bytes may be an address. An address is text that every protocol can say: well-formed UTF-8
- * of 1 to 65 535 bytes without U+0000, without the wildcards {@code +} and {@code #}, and without
- * control characters and non-characters, which MQTT receivers may close the connection for (MQTT
- * 5.0, 1.5.4).
+ * Validates addresses. An address must be representable in every protocol: well-formed UTF-8 of 1
+ * to 65 535 bytes without U+0000, the wildcards {@code +} and {@code #}, control characters or
+ * non-characters. MQTT receivers may close the connection on the last two (MQTT 5.0, 1.5.4).
  */
 public final class AddressText {
-    /** MQTT's bound on a topic name, in bytes. */
+    /** The maximum length of an MQTT topic name, in bytes. */
     public static final int MAX_BYTES = 65_535;
 
-    /** Most levels that the broker takes; real addresses have a handful. */
+    /** The maximum number of levels in an address. Typical addresses have only a few. */
     public static final int MAX_LEVELS = 200;
 
     private AddressText() {}
 
-    /** How many levels there are. */
+    /** Returns the number of levels in an address. */
     public static int levels(byte[] address) {
         int levels = 1;
         for (byte b : address) {
@@ -27,12 +26,12 @@ public final class AddressText {
         return levels;
     }
 
-    /** Whether {@code length} bytes from {@code from} are an address. */
+    /** Returns true if the {@code length} bytes at {@code from} are a valid address. */
     public static boolean legal(byte[] bytes, int from, int length) {
         return length > 0 && length <= MAX_BYTES && legalPart(bytes, from, length);
     }
 
-    /** Whether these bytes may be a part of an address; a part may be empty. */
+    /** Returns true if the bytes are valid as part of an address. A part may be empty. */
     public static boolean legalPart(byte[] bytes, int from, int length) {
         int end = from + length;
         int i = from;
@@ -54,7 +53,7 @@ public final class AddressText {
         return true;
     }
 
-    /** Bytes of the legal character at {@code i}, or 0. */
+    /** Returns the length of the multi-byte character at {@code i}, or 0 if it is invalid. */
     private static int multiByte(byte[] bytes, int i, int end) {
         int lead = bytes[i] & 0xFF;
         int size = lead >= 0xF0 ? 4 : lead >= 0xE0 ? 3 : 2;

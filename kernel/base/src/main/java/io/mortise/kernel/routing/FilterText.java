@@ -3,11 +3,11 @@
 
 package io.mortise.kernel.routing;
 
-/** Whether one filter matches one address; where many are asked, see {@link SubscriptionIndex}. */
+/** Matches one filter against one address. For many filters, use {@link SubscriptionIndex}. */
 public final class FilterText {
     private FilterText() {}
 
-    /** By the rules of MQTT 5.0, section 4.7. */
+    /** Returns true if the filter matches the address according to MQTT 5.0, section 4.7. */
     public static boolean matches(String filter, String address) {
         if (address.startsWith("$") && (filter.startsWith("+") || filter.startsWith("#"))) {
             return false;

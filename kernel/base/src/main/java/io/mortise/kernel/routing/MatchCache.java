@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 
 /**
- * A bounded cache of matches by address. An address enters at its second sight, so a stream of
- * unique addresses neither fills it nor costs memory; a new entry takes the place of an old one
- * where their hashes meet.
+ * A bounded cache of subscription matches by address. An address is admitted the second time it is
+ * seen, so a stream of unique addresses neither fills the cache nor uses memory. A new entry evicts
+ * an old one if all slots for its hash are in use.
  */
 final class MatchCache<V, M> {
     private static final int WAYS = 4;
 
-    /** The match of one address, and the way through the trie whose change would spoil it. */
+    /** The match for one address, and the visited trie nodes whose change invalidates it. */
     static final class Entry<V, M> {
         final byte[] address;
         final int hash;
@@ -39,7 +39,7 @@ final class MatchCache<V, M> {
             return Arrays.equals(address, 0, address.length, other, 0, length);
         }
 
-        /** Whether the match still holds at the index's version {@code now}. */
+        /** Returns true if the match is still valid at index version {@code now}. */
         boolean current(long now) {
             if (checkedAt == now) {
                 return true;
@@ -86,7 +86,7 @@ final class MatchCache<V, M> {
     }
 
     static int hash(byte[] address, int length) {
-        return Murmur2.hash(address, 0, length) | 1; // 0 marks an unused slot of seen
+        return Murmur2.hash(address, 0, length) | 1; // 0 marks an unused slot in 'seen'.
     }
 
     @Nullable Entry<V, M> find(byte[] address, int length, int hash) {
@@ -100,7 +100,7 @@ final class MatchCache<V, M> {
         return null;
     }
 
-    /** Whether the address was seen before; remembers it if not. */
+    /** Returns true if the hash was seen before, and otherwise records it. */
     boolean admits(int hash) {
         int slot = (hash >>> 1) & seen.length - 1;
         if (seen[slot] == hash) {

@@ -5,14 +5,14 @@ package io.mortise.kernel.routing;
 
 import io.netty.buffer.ByteBuf;
 
-/** The hash that Kafka's Java client places keyed records with. */
+/** The hash function with which Kafka's Java client assigns keyed records to partitions. */
 public final class Murmur2 {
     private static final int SEED = 0x9747b28c;
     private static final int M = 0x5bd1e995;
 
     private Murmur2() {}
 
-    /** The partition of {@code count} that Kafka's Java client picks for this key. */
+    /** Returns the partition, out of {@code count}, that Kafka's Java client picks for a key. */
     public static int partition(byte[] key, int from, int length, int count) {
         return (hash(key, from, length) & Integer.MAX_VALUE) % count;
     }

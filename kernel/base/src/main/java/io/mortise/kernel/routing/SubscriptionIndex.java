@@ -9,15 +9,16 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Which subscriptions an address matches: a trie over levels with {@code +} for one level and
- * {@code #} for any number at the end; leading wildcards do not match addresses that start with
- * {@code $} (MQTT 5.0, 4.7.2). Matches of addresses that come again are cached; a cached match
- * knows the nodes it walked and stays good while none of them changed.
+ * Finds the subscriptions that match an address. The index is a trie of levels, in which {@code +}
+ * matches one level and {@code #} any number of trailing levels. Leading wildcards do not match
+ * addresses that start with {@code $} (MQTT 5.0, 4.7.2). Matches of recurring addresses are cached,
+ * and stay valid until one of the visited nodes changes.
  *
- * <p>Not thread-safe: each event loop has its own with the subscriptions of its own sessions.
+ * <p>Not thread-safe: each event loop has its own index for the subscriptions of its sessions.
  *
- * @param <V> a subscription; compared by {@code equals} on removal
- * @param <M> what a caller makes of the matching subscriptions, once per cached match
+ * @param <V> the subscription type, compared with {@code equals} on removal
+ * @param <M> the result that the caller derives from the matching subscriptions, once per cached
+ *     match
  */
 public final class SubscriptionIndex<V, M> {
     private final TrieNode<V> root = new TrieNode<>(null, null);
@@ -29,20 +30,23 @@ public final class SubscriptionIndex<V, M> {
     private int size;
 
     /**
-     * @param compose makes the result of a match; given a list that is borrowed and may be empty
-     * @param cacheEntries bound of the match cache
+     * Creates an empty index.
+     *
+     * @param compose derives a result from the matching subscriptions; the list is borrowed and may
+     *     be empty
+     * @param cacheEntries the maximum number of cached matches
      */
     public SubscriptionIndex(Function<List<V>, M> compose, int cacheEntries) {
         this.compose = compose;
         this.cache = new MatchCache<>(cacheEntries);
     }
 
-    /** How many subscriptions are held. */
+    /** Returns the number of subscriptions. */
     public int size() {
         return size;
     }
 
-    /** Adds a subscription under a legal filter, levels parted by {@code /}. */
+    /** Adds a subscription. The filter must be valid, with levels separated by {@code /}. */
     public void add(byte[] filter, V value) {
         TrieNode<V> node = root;
         int from = 0;
@@ -67,7 +71,7 @@ public final class SubscriptionIndex<V, M> {
         size++;
     }
 
-    /** Removes a subscription added under the same filter; false if there was none. */
+    /** Removes a subscription that was added with this filter. Returns false if there is none. */
     public boolean remove(byte[] filter, V value) {
         TrieNode<V> node = root;
         int from = 0;
@@ -118,7 +122,7 @@ public final class SubscriptionIndex<V, M> {
         }
     }
 
-    /** What matches the first {@code length} bytes of {@code address}, which are borrowed. */
+    /** Returns the match for the first {@code length} bytes of the borrowed {@code address}. */
     public M match(byte[] address, int length) {
         MatchCache.Entry<V, M> same = last;
         if (same != null && same.is(address, length) && same.current(version)) {

@@ -3,25 +3,31 @@
 
 package io.mortise.kernel.routing;
 
-/** Kafka's rules for topic names, and which names are not for publishers. */
+/** Kafka's rules for topic names, and the names that the broker reserves. */
 public final class TopicNames {
-    /** The topic of each tenant that takes what no topic of its own can be named for. */
+    /** Each tenant's topic for addresses whose first level cannot be used as a topic name. */
     public static final String CATCH_ALL = "mqtt";
 
-    /** Where queues keep what retention would have taken from its own log; see {@code queue}. */
+    /**
+     * The topic to which queues copy messages that retention would otherwise delete from the
+     * original log. See the {@code queue} package.
+     */
     public static final String STRAGGLERS = "__mortise_stragglers";
 
-    /** Longest name in characters. */
+    /** The maximum length of a name in characters. */
     public static final int MAX_LENGTH = 249;
 
     private TopicNames() {}
 
-    /** Whether a record's key is its whole address, in a topic of that name. */
+    /** Returns true if, in the named topic, a record's key is its whole address. */
     public static boolean keyIsAddress(String name) {
         return name.equals(CATCH_ALL) || name.equals(STRAGGLERS);
     }
 
-    /** Whether Kafka accepts the name: {@code [a-zA-Z0-9._-]}, 1 to 249, not "." or "..". */
+    /**
+     * Returns true if Kafka accepts the name: 1 to 249 characters of {@code [a-zA-Z0-9._-]}, and
+     * neither "." nor "..".
+     */
     public static boolean legal(CharSequence name) {
         int length = name.length();
         if (length == 0 || length > MAX_LENGTH) {
@@ -63,14 +69,14 @@ public final class TopicNames {
     }
 
     /**
-     * What two names must not share: Kafka's metrics cannot tell {@code .} from {@code _}, so names
-     * that differ only there collide.
+     * Returns a key that must be unique among topic names. Kafka's metrics do not distinguish
+     * {@code .} from {@code _}, so names that differ only in these characters collide.
      */
     public static String collisionKey(String name) {
         return name.replace('.', '_');
     }
 
-    /** Whether the name belongs to the broker: no filter sees it and nobody publishes to it. */
+    /** Returns true for an internal topic, which filters never match and clients cannot write. */
     public static boolean internal(String name) {
         return name.startsWith("__mortise")
                 || name.equals("__consumer_offsets")

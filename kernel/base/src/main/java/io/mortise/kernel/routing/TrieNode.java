@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 
 /**
- * One level of the subscription trie: the filters that end here, those that end here with {@code
- * #}, and the levels below. Its version moves when a match that walked through it may have become
- * wrong; a new literal level below does not move it, since only matches that missed that very level
- * care, and they look again.
+ * One level of the subscription trie. It holds the filters that end at this level, those that end
+ * here with {@code #}, and the child levels. Its version is incremented when a cached match that
+ * visited it may have become invalid. Adding a literal child does not increment it: only matches
+ * that missed that child are affected, and they repeat the lookup.
  */
 final class TrieNode<V> {
     private static final Object[] NOTHING = {};
@@ -104,7 +104,7 @@ final class TrieNode<V> {
         }
     }
 
-    /** Those behind it that it had pushed on move up. */
+    /** Removes a child from the linear-probing table and shifts displaced entries into the gap. */
     private static <V> void remove(@Nullable TrieNode<V>[] slots, TrieNode<V> child) {
         int mask = slots.length - 1;
         int gap = child.hash & mask;
@@ -160,7 +160,7 @@ final class TrieNode<V> {
         return longer;
     }
 
-    /** Without the first value equal to {@code removed}; the same array if there is none. */
+    /** Returns a copy without the first value equal to {@code removed}, or else the same array. */
     static Object[] without(Object[] values, Object removed) {
         for (int i = 0; i < values.length; i++) {
             if (values[i].equals(removed)) {

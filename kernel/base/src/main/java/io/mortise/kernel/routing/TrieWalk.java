@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** One way of an address through the trie: what it found, and which nodes it asked. Reusable. */
+/** A reusable trie traversal for one address, which records the matches and the visited nodes. */
 final class TrieWalk<V> {
     private static final int NO_MISS = -1;
 
@@ -17,7 +17,7 @@ final class TrieWalk<V> {
     private byte[] address = {};
     private int end;
 
-    /** Walks from {@code root}; the address is borrowed, the result good until the next call. */
+    /** Returns the matches. The address is borrowed, and the list is valid until the next call. */
     List<V> walk(TrieNode<V> root, byte[] bytes, int length) {
         address = bytes;
         end = length;
@@ -80,7 +80,7 @@ final class TrieWalk<V> {
         return versions;
     }
 
-    /** For each node, where the level starts that it had no child for, or -1. */
+    /** Returns, for each visited node, the index of the level that had no child, or -1. */
     int[] misses() {
         return Arrays.copyOf(misses, nodes.size());
     }

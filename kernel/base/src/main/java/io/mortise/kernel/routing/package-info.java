@@ -1,14 +1,14 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Where an address is stored and who listens to it: the mapping between addresses and topics, the
- * choice of a partition, and the subscription index. Pure.
+ * Maps addresses to topics and partitions, and finds the subscriptions that match an address.
+ * Performs no I/O.
  *
  * <p>Imports no other package of the kernel.
  *
  * <ul>
- *   <li>Keys get the partitions that Kafka's Java client gives them ({@code AddressMappingTest}).
- *   <li>The index finds the subscriptions that comparing each filter finds ({@code
+ *   <li>Keys get the same partitions as with Kafka's Java client ({@code AddressMappingTest}).
+ *   <li>The index returns the same subscriptions as matching each filter separately ({@code
  *       SubscriptionIndexTest}).
  * </ul>
  */

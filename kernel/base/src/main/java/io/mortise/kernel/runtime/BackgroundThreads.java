@@ -14,26 +14,28 @@ import java.lang.invoke.MethodType;
 import java.util.concurrent.Executor;
 
 /**
- * Platform threads for work that keeps a processor busy, each for one task. On Linux they leave the
- * processor to all others: a quarter of it is theirs while others want all. Java's own priorities
- * do nothing there.
+ * Runs each CPU-intensive task on a new low-priority platform thread. On Linux, where Java's thread
+ * priorities have no effect, it raises the thread's nice value, so the thread gets about a quarter
+ * of a contended processor.
  */
 public final class BackgroundThreads implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundThreads.class);
 
-    /** Each step is a tenth less for the thread, see sched(7). */
+    /** The nice value of the threads. Each step reduces a thread's CPU share; see sched(7). */
     private static final int NICE = 5;
 
     private final String name;
 
     /**
-     * @param name of the threads
+     * Creates an executor whose threads have the given name.
+     *
+     * @param name the thread name
      */
     public BackgroundThreads(String name) {
         this.name = name;
     }
 
-    /** How many tasks at once leave half of the processors to others, where there are two. */
+    /** Returns the recommended number of concurrent tasks: half the processors, from 1 to 4. */
     public static int atOnce() {
         return Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
     }
@@ -51,7 +53,7 @@ public final class BackgroundThreads implements Executor {
                         });
     }
 
-    /** {@code setpriority(2)}, which on Linux is about the calling thread alone. */
+    /** Calls {@code setpriority(2)}, which on Linux affects only the calling thread. */
     private static final class Niceness {
         private static final int PROCESS = 0;
         private static final int CALLER = 0;
@@ -59,7 +61,7 @@ public final class BackgroundThreads implements Executor {
 
         private Niceness() {}
 
-        @SuppressWarnings("restricted") // a call that touches no memory
+        @SuppressWarnings("restricted") // The native call accesses no memory.
         private static MethodHandle find() {
             MethodHandle none =
                     MethodHandles.empty(
@@ -83,7 +85,9 @@ public final class BackgroundThreads implements Executor {
             try {
                 int failed = (int) SET.invokeExact(PROCESS, CALLER, NICE);
                 if (failed != 0) {
-                    LOG.debug("The system does not let a thread step back behind others");
+                    LOG.debug(
+                            "Could not lower the priority of a background thread; it runs at normal"
+                                    + " priority");
                 }
             } catch (Throwable bug) {
                 throw new IllegalStateException(bug);

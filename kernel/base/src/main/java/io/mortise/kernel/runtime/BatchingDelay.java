@@ -8,61 +8,65 @@ import io.mortise.spi.runtime.Clock;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Lets a thread rest for a moment between turns of its work, where messages stream in: the next
- * turn then has many at once, which cost the system calls and wake-ups of one. Where those who send
- * them wait for answers, a rest only holds them up. Which of both it is shows in how many come
- * within a while, with rests and without. Used by one thread.
+ * Pauses a thread briefly between turns of its loop while messages stream in, so that the next turn
+ * handles many messages with the system calls and wake-ups of one. If the senders wait for
+ * responses, a pause only delays them. The class distinguishes the two cases by measuring the
+ * message rate with and without pauses. Used by a single thread.
  *
- * <p>Publishers that send one small message after the other, without waiting, otherwise wake an
- * event loop for every few of them, and the system calls of a turn cost the same whatever it
- * brings. Network cards delay interrupts for the same reason. Longer rests of loops save nothing
- * more and let a client's send buffer run full. {@code SO_RCVLOWAT} is no help, since the operating
- * system cannot know that a client waits. There is no setting: nobody could tell which value is
- * right.
+ * <p>Without pauses, publishers that pipeline small messages wake an event loop for every few
+ * messages, and the system calls of a turn cost the same however many it handles. Network cards
+ * coalesce interrupts for the same reason. Longer pauses of event loops save nothing more and let a
+ * client's send buffer fill up. {@code SO_RCVLOWAT} does not help, because the operating system
+ * cannot know that a client is waiting. There is no setting, because an operator could not
+ * determine the right value.
  */
 public final class BatchingDelay implements Runnable {
     /**
-     * It is looked at what comes in so many moments, every other one with rests. What streams in
-     * comes in waves, so one look at each would be wrong too often.
+     * The number of intervals in a measurement, every second one with pauses. Streams arrive in
+     * bursts, so one interval of each kind would too often give the wrong result.
      */
     private static final int MOMENTS = 8;
 
     /**
-     * Far longer than the 10 ms after which a commit's messages are released. Work that follows
-     * messages into the next moment makes the slower moments look as busy as the faster ones.
+     * The length of a measurement interval. It is far longer than the 10 ms after which a commit's
+     * messages are released, because work that spills into the next interval makes slow intervals
+     * look as busy as fast ones.
      */
     private static final long MOMENT_NANOS = 40_000_000;
 
-    /** What was found holds for so long; twice as long each time that rests are in vain. */
+    /** How long a decision is kept. Doubles each time that pauses prove useless. */
     private static final long HOLDS_NANOS = 2_000_000_000;
 
     private static final int MOST_DOUBLINGS = 3;
 
     /**
-     * Rests begin if as large a part of the messages comes with them. Sixteen senders that wait for
-     * answers keep about 0.7, a stream all, and one look in five is off by more than 0.15.
+     * The minimum ratio of the message rates with and without pauses for enabling pauses. Sixteen
+     * senders that wait for responses reach about 0.7 and a stream reaches 1. One measurement in
+     * five is off by more than 0.15.
      */
     private static final double SAME_TO_BEGIN = 0.9;
 
-    /** They go on with less, so that a stream seldom loses them by chance. */
+    /** The lower ratio for keeping pauses enabled, so that noise rarely disables them. */
     private static final double SAME_TO_GO_ON = 0.8;
 
-    /** They are worth something if as small a part of the turns is left. */
+    /** Pauses are useful only if they reduce the rate of turns to this fraction or less. */
     private static final double FEWER = 0.7;
 
-    /** Fewer messages may be all that their senders send before they wait. */
+    /** No pause follows a turn with fewer messages, because their senders may now be waiting. */
     private static final int FEW = 3;
 
-    /** Fewer messages a second leave time for a turn each: a rest would only make them late. */
+    /**
+     * Below this message rate each message can have its own turn, and a pause only adds latency.
+     */
     private static final double DENSE_PER_NANO = 5_000 / 1e9;
 
-    /** So many are worth a turn, after the shortest rest. */
+    /** No pause follows a turn with this many messages times the maximum pause multiplier. */
     private static final int ENOUGH = 256;
 
-    /** For every so many of the last turn a rest is longer by the shortest one. */
+    /** The pause grows by the minimum pause for every this many messages in the last turn. */
     private static final int MANY = 32;
 
-    /** What came while it was looked at. */
+    /** The totals of the measurement intervals of one kind: with or without pauses. */
     private static final class Seen {
         private long messages;
         private long turns;
@@ -87,14 +91,16 @@ public final class BatchingDelay implements Runnable {
     private boolean worth;
     private int vain;
 
-    // Since this moment began, or since it was decided.
+    // Counted since the current interval began, or since the last decision.
     private long begunNanos;
     private long messages;
     private long turns;
 
     /**
-     * @param leastNanos how long a rest is; the system may add some 50 µs
-     * @param mostTimes how often as long it is where the most comes
+     * Creates a delay that starts by measuring.
+     *
+     * @param leastNanos the minimum pause, to which the system may add about 50 µs
+     * @param mostTimes the maximum pause, as a multiple of the minimum
      */
     public BatchingDelay(Clock clock, long leastNanos, int mostTimes) {
         this.clock = clock;
@@ -103,22 +109,22 @@ public final class BatchingDelay implements Runnable {
         this.begunNanos = clock.nanoTime();
     }
 
-    /** Rests. */
+    /** Pauses the calling thread. */
     @Override
     public void run() {
         LockSupport.parkNanos(nanos());
     }
 
-    /** How long the next rest is. */
+    /** Returns the length of the next pause. */
     long nanos() {
         return times * leastNanos;
     }
 
     /**
-     * A turn has ended.
+     * Records the end of a turn.
      *
-     * @param count messages that it had
-     * @return whether to rest now
+     * @param count the number of messages that the turn handled
+     * @return true if the thread should pause now
      */
     public boolean isWorth(int count) {
         messages += count;

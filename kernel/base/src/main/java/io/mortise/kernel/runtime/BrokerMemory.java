@@ -118,7 +118,8 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     }
 
     /**
-     * Counts as state what only a start needs, so that the broker can start with what it admits.
+     * Counts memory that only recovery needs as state, so that the broker can restart with all the
+     * state that it admits.
      */
     public void reserveForRecovery(LongSupplier bytes) {
         recoveryBytes = bytes;

@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Class files in a directory of the class path, as a build runs tests. */
+/** Reads class files from a class path directory, as used when a build runs tests. */
 public final class ClassDirectory {
     private ClassDirectory() {}
 
-    /** The bytes of every {@code package-info.class} below it. */
+    /** Returns the contents of every {@code package-info.class} below the directory. */
     public static List<byte[]> packageInfos(URI directory) throws IOException {
         var infos = new ArrayList<byte[]>();
         try (Stream<Path> files = Files.walk(Path.of(directory))) {

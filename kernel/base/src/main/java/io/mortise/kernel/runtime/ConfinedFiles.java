@@ -14,8 +14,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Small files below some directories, read by names that strangers give. What lies elsewhere is
- * neither read nor looked for, wherever {@code ..} and links lead. Any thread; blocks.
+ * Reads small files below a set of allowed directories, by names from untrusted sources. Names that
+ * lead outside these directories, through {@code ..} or symbolic links, are rejected. Thread-safe
+ * and blocking.
  */
 public final class ConfinedFiles {
     private static final int MOST_BYTES = 1 << 20;
@@ -23,17 +24,19 @@ public final class ConfinedFiles {
     private final List<Path> directories;
 
     /**
-     * @param directories absolute; may be absent
+     * Creates a reader that is confined to the given directories.
+     *
+     * @param directories absolute paths, which need not exist
      */
     public ConfinedFiles(List<Path> directories) {
         this.directories = List.copyOf(directories);
     }
 
     /**
-     * The bytes of a file.
+     * Returns the contents of a file.
      *
-     * @param name relative to one of the directories, or absolute below one
-     * @throws IOException in plain words, naming the file
+     * @param name a path relative to one of the directories, or an absolute path below one
+     * @throws IOException with a user-readable message that names the file
      */
     public byte[] read(String name) throws IOException {
         Path asked = path(name);
@@ -51,7 +54,9 @@ public final class ConfinedFiles {
         throw new IOException(inside ? "there is no file " + name : outside(name));
     }
 
-    /** A step upwards might come back, but nobody needs one. */
+    /**
+     * Parses a name. Rejects every {@code ..}, even if the path would stay inside the directory.
+     */
     private static Path path(String name) throws IOException {
         try {
             Path path = Path.of(name);
@@ -62,7 +67,7 @@ public final class ConfinedFiles {
             }
             return path;
         } catch (InvalidPathException impossible) {
-            throw new IOException("'" + name + "' is no name of a file", impossible);
+            throw new IOException("'" + name + "' is not a valid file name", impossible);
         }
     }
 
@@ -77,7 +82,7 @@ public final class ConfinedFiles {
                 throw new IOException(outside(file + ", a link,"));
             }
             if (!Files.isRegularFile(real, LinkOption.NOFOLLOW_LINKS)) {
-                throw new IOException(file + " is no file");
+                throw new IOException(file + " is not a regular file");
             }
             try (InputStream in = Files.newInputStream(real, LinkOption.NOFOLLOW_LINKS)) {
                 byte[] bytes = in.readNBytes(MOST_BYTES + 1);

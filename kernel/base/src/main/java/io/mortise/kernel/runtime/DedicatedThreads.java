@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.runtime;
 
-/** Platform threads for work that never ends by itself, such as writing to a disk. */
+/** Starts platform threads for long-running loops, such as a disk writer. */
 public final class DedicatedThreads {
     private DedicatedThreads() {}
 

@@ -21,10 +21,7 @@ final class DiskFile implements StorageFile {
     private final DiskFileLayer layer;
     private final boolean writable;
 
-    /**
-     * Java has no positional gathering write: such writes share the channel's position, one at a
-     * time.
-     */
+    /** Serializes gathering writes. Java has no positional form, so they share the position. */
     private final ReentrantLock gathering = new ReentrantLock();
 
     DiskFile(String path, FileChannel channel, DiskFileLayer layer, boolean writable) {
@@ -152,8 +149,8 @@ final class DiskFile implements StorageFile {
     }
 
     /**
-     * The system's own message names neither file nor size, and a full disk is what an operator
-     * meets most.
+     * Adds the file, the size and the free space to a write failure. The operating system's message
+     * has none of these, and a full disk is the most common cause.
      */
     private IOException explained(IOException failure, long position, long bytes) {
         String usable;

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Files below one directory of the machine. */
+/** A {@code FileLayer} for the files below one directory of the local file system. */
 public final class DiskFileLayer implements FileLayer {
     private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ);
     private static final Set<OpenOption> WRITE =
@@ -38,7 +38,7 @@ public final class DiskFileLayer implements FileLayer {
     private final Path root;
     private final FileAttribute<?>[] attributes;
 
-    /** Uses {@code root}, which is made, durably, if it is absent. */
+    /** Creates a layer over {@code root}. The directory is created durably if it is missing. */
     public DiskFileLayer(Path root) throws IOException {
         this(root.toAbsolutePath().normalize(), new FileAttribute<?>[0]);
         createDurably(this.root);
@@ -50,9 +50,9 @@ public final class DiskFileLayer implements FileLayer {
     }
 
     /**
-     * A layer whose new files only their owner may read (mode 0600, from the first byte on).
+     * Returns a layer that creates files readable only by their owner (mode 0600 from creation).
      *
-     * @throws NotDirectoryException there is no directory {@code root}; none is made
+     * @throws NotDirectoryException if {@code root} is not an existing directory
      */
     public static DiskFileLayer ownerOnly(Path root) throws IOException {
         Path directory = root.toAbsolutePath().normalize();
@@ -63,19 +63,19 @@ public final class DiskFileLayer implements FileLayer {
     }
 
     /**
-     * A layer over a directory that is there.
+     * Returns a layer over an existing directory.
      *
-     * @throws IOException it is not; none is made
+     * @throws IOException if {@code root} is not an existing directory
      */
     public static DiskFileLayer existing(Path root) throws IOException {
         Path directory = root.toAbsolutePath().normalize();
         if (!Files.isDirectory(directory)) {
-            throw new IOException(directory + " is absent, or no directory");
+            throw new IOException(directory + " does not exist or is not a directory");
         }
         return new DiskFileLayer(directory, new FileAttribute<?>[0]);
     }
 
-    /** A layer over a directory below this one, made if absent. */
+    /** Returns a layer over a subdirectory, which is created if it is missing. */
     public DiskFileLayer below(String directory) throws IOException {
         return new DiskFileLayer(resolve(directory));
     }
@@ -138,7 +138,7 @@ public final class DiskFileLayer implements FileLayer {
         forceDirectory(resolve(directory));
     }
 
-    /** Size of the file system. */
+    /** Returns the total size of the file system. */
     public long totalBytes() throws IOException {
         return checked(root.toFile().getTotalSpace());
     }
@@ -149,8 +149,9 @@ public final class DiskFileLayer implements FileLayer {
     }
 
     /**
-     * {@code File} says 0 for any failure. {@code FileStore} would say why, but needs the directory
-     * in the list of mounts, where it is not in a chroot.
+     * Throws if a size of 0 is caused by an inaccessible root, since {@code File} returns 0 for any
+     * failure. {@code FileStore} reports the cause, but needs the directory in the mount table,
+     * which is not the case in a chroot.
      */
     private long checked(long bytes) throws IOException {
         if (bytes == 0) {
@@ -184,7 +185,7 @@ public final class DiskFileLayer implements FileLayer {
         try {
             channel.close();
         } catch (IOException ignored) {
-            // the lock is gone with the descriptor, whatever close said
+            // The lock is released with the descriptor, even if close fails.
         }
     }
 
@@ -215,7 +216,10 @@ public final class DiskFileLayer implements FileLayer {
         for (String name : path.split("/", -1)) {
             if (name.isEmpty() || name.equals(".") || name.equals("..")) {
                 throw new IllegalArgumentException(
-                        "path '" + path + "' is not plain names joined by '/'");
+                        "path '"
+                                + path
+                                + "' must consist of names separated by '/', none of them empty,"
+                                + " '.' or '..'");
             }
         }
         return root.resolve(path);

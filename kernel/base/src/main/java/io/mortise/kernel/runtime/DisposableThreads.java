@@ -15,8 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Threads on which foreign code runs once and which then die, so that what it left in thread locals
- * dies with them; and the questions that only the JVM can answer about a class loader.
+ * Runs plugin code on single-use threads, so that its thread-local values are discarded afterwards.
+ * Also finds the threads that reference a class loader, and checks whether a loader has been
+ * garbage collected.
  */
 public final class DisposableThreads {
     private static final long INTERRUPTED_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -24,13 +25,13 @@ public final class DisposableThreads {
     private DisposableThreads() {}
 
     /**
-     * Runs {@code task} on a fresh platform thread that inherits nothing, with {@code loader} as
-     * its context loader, and waits for it.
+     * Runs {@code task} on a new platform thread that inherits no thread locals and has {@code
+     * loader} as its context class loader, and waits for the result.
      *
-     * @param nanos how long; a task that takes longer is interrupted and left to itself
-     * @throws TimeoutException the task did not return in time, nor at once when interrupted; the
-     *     message says where it stands
-     * @throws Exception what the task threw; an {@link Error} is thrown as it is
+     * @param nanos the timeout, after which the task is interrupted and abandoned
+     * @throws TimeoutException if the task did not return in time; the message is its stack
+     *     location
+     * @throws Exception the task's exception; an {@link Error} is rethrown unchanged
      */
     public static <T extends @Nullable Object> T call(
             String name, ClassLoader loader, long nanos, Callable<T> task) throws Exception {
@@ -52,7 +53,7 @@ public final class DisposableThreads {
         return outcome.result();
     }
 
-    /** The method that a thread is in, or what it waits for in the JDK and who called that. */
+    /** Describes a thread's top stack frame and, if that is in the JDK, the caller outside it. */
     private static String standing(Thread thread) {
         StackTraceElement[] stack = thread.getStackTrace();
         String top = stack.length == 0 ? "its end" : String.valueOf(stack[0]);
@@ -64,7 +65,9 @@ public final class DisposableThreads {
         return top;
     }
 
-    /** Live platform threads whose context loader, or own class, is the loader's. */
+    /**
+     * Returns the live platform threads that use the loader as context loader or for their class.
+     */
     public static List<Thread> holding(ClassLoader loader) {
         var found = new ArrayList<Thread>();
         for (Thread thread : live()) {
@@ -78,9 +81,9 @@ public final class DisposableThreads {
     }
 
     /**
-     * Waits until no live platform thread has the loader.
+     * Waits until no live platform thread references the loader.
      *
-     * @return the threads that are left after {@code nanos}
+     * @return the threads that remain after {@code nanos}
      */
     public static List<Thread> awaitNoneHolding(ClassLoader loader, long nanos)
             throws InterruptedException {
@@ -94,10 +97,10 @@ public final class DisposableThreads {
     }
 
     /**
-     * Asks the collector, a few times, for what {@code reference} refers to.
+     * Requests up to ten garbage collections, until {@code reference} is cleared.
      *
-     * @param queue the one the reference was made with
-     * @return whether it is gone
+     * @param queue the queue with which the reference is registered
+     * @return true if the referent was collected
      */
     public static boolean collected(Reference<?> reference, ReferenceQueue<?> queue)
             throws InterruptedException {
@@ -123,7 +126,7 @@ public final class DisposableThreads {
         return Arrays.asList(threads).subList(0, count);
     }
 
-    /** Whether the thread ended in time. */
+    /** Returns true if the thread ended within the timeout. */
     private static boolean joinUninterruptibly(Thread thread, long nanos) {
         long deadline = System.nanoTime() + nanos;
         boolean interrupted = false;
@@ -142,7 +145,7 @@ public final class DisposableThreads {
         return ended;
     }
 
-    /** What became of a task; written by its thread, read after join. */
+    /** The result or failure of a task. Written by the task's thread and read after the join. */
     private static final class Outcome<T extends @Nullable Object> {
         private @Nullable T value;
         private @Nullable Throwable failure;

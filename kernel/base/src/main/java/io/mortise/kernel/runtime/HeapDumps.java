@@ -15,28 +15,28 @@ import java.nio.file.StandardOpenOption;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
-/** The heap of this process as a file that is looked at and deleted at once. */
+/** Writes temporary heap dumps of this process for analysis. */
 public final class HeapDumps {
     private HeapDumps() {}
 
-    /** Looks at a dump. */
+    /** An analysis of a heap dump. */
     public interface Look<T extends @Nullable Object> {
         T at(ByteBuffer dump) throws IOException;
     }
 
     /**
-     * Writes what is reachable (the process stands still meanwhile), maps it, and deletes the file,
-     * which only the owner could read.
+     * Dumps the reachable objects, which pauses the process, then maps the file, analyzes it and
+     * deletes it. Only the owner can read the file.
      *
-     * @param file must not exist; its name ends with {@code .hprof}
-     * @throws IOException it cannot be written, or has more than 2 GB
+     * @param file a path that does not exist and ends with {@code .hprof}
+     * @throws IOException if the dump cannot be written or is larger than 2 GB
      */
     public static <T extends @Nullable Object> T look(Path file, Look<T> look) throws IOException {
         try {
             write(file);
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
                 if (channel.size() > Integer.MAX_VALUE) {
-                    throw new IOException("the heap has more than 2 GB");
+                    throw new IOException("the heap dump is larger than 2 GB");
                 }
                 return look.at(channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size()));
             }
@@ -45,7 +45,7 @@ public final class HeapDumps {
         }
     }
 
-    /** By its name: not every JVM has that bean. */
+    /** Writes the dump. The MBean is invoked by name, because not every JVM has it. */
     private static void write(Path file) throws IOException {
         boolean reachableOnly = true;
         try {
@@ -56,7 +56,8 @@ public final class HeapDumps {
                             new Object[] {file.toString(), reachableOnly},
                             new String[] {String.class.getName(), boolean.class.getName()});
         } catch (JMException failed) {
-            throw new IOException("the heap cannot be written: " + failed.getMessage(), failed);
+            throw new IOException(
+                    "the heap dump cannot be written: " + failed.getMessage(), failed);
         }
     }
 }

@@ -23,10 +23,12 @@ public final class OwnerOnlySocket implements AutoCloseable {
     }
 
     /**
-     * Opens it in place of what a dead process may have left. It has its rights before it has its
-     * name, so nobody can come in between.
+     * Opens the socket and replaces any file that a dead process left at the path. The socket is
+     * bound under a temporary name and renamed after its permissions are set, so the final path is
+     * never accessible to other users.
      *
-     * @throws IOException also if the path is longer than the system allows, about 100 bytes
+     * @throws IOException if binding fails, for example because the path exceeds the system's limit
+     *     of about 100 bytes
      */
     public static OwnerOnlySocket open(Path path) throws IOException {
         Path unnamed = path.resolveSibling(path.getFileName() + ".new");
@@ -43,7 +45,7 @@ public final class OwnerOnlySocket implements AutoCloseable {
         }
     }
 
-    /** Waits for the next connection, which the caller closes; fails once closed. */
+    /** Waits for the next connection, which the caller must close. Throws if this is closed. */
     public SocketChannel accept() throws IOException {
         return channel.accept();
     }

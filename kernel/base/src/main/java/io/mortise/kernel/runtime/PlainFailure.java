@@ -11,11 +11,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** What Java says about files and sockets, in words for whoever runs the broker. */
+/** Converts file and socket exceptions into messages for operators. */
 public final class PlainFailure {
     private PlainFailure() {}
 
-    /** One sentence that names the file, if there is one, and what is wrong. */
+    /** Returns a sentence that describes the failure and names the file, if there is one. */
     public static String text(Throwable failure) {
         String message = failure.getMessage();
         return switch (failure) {
@@ -23,12 +23,13 @@ public final class PlainFailure {
             case AccessDeniedException e ->
                     "no permission to use " + e.getFile() + " (the broker runs as " + user() + ")";
             case FileAlreadyExistsException e ->
-                    e.getFile() + " exists already, or is no directory";
-            case NotDirectoryException e -> e.getFile() + " is no directory";
+                    e.getFile() + " already exists or is not a directory";
+            case NotDirectoryException e -> e.getFile() + " is not a directory";
             case DirectoryNotEmptyException e -> e.getFile() + " is not empty";
             case FileSystemException e when e.getReason() != null ->
                     e.getFile() + ": " + e.getReason();
-            case BindException e -> "the address is in use, or not this machine's: " + message;
+            case BindException e ->
+                    "the address is in use or does not belong to this machine: " + message;
             case IOException e when e.getClass() == IOException.class && message != null -> message;
             default -> failure.toString();
         };

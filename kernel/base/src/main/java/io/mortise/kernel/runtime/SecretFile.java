@@ -19,7 +19,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** A file with a secret that its owner alone may read (mode 0600, from its first byte on). */
+/** Stores a secret in a file that only its owner can read (mode 0600 from creation). */
 public final class SecretFile {
     private static final Set<PosixFilePermission> OWNER_ONLY =
             EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
@@ -27,9 +27,9 @@ public final class SecretFile {
     private SecretFile() {}
 
     /**
-     * The secret in {@code path}; if there is none, a new one is made and kept there.
+     * Returns the secret in {@code path}. If the file is missing, generates and stores a new one.
      *
-     * @param random secure; gives 32 bytes, written as base64url
+     * @param random a secure source for the 32 bytes of the secret, which are encoded as base64url
      */
     public static String readOrCreate(Path path, RandomGenerator random) throws IOException {
         if (Files.exists(path)) {
@@ -56,7 +56,7 @@ public final class SecretFile {
         Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** What makes a new file its owner's alone, where the system knows such a thing. */
+    /** Returns the attributes for an owner-only file, or none on a non-POSIX file system. */
     static FileAttribute<?>[] attributes() {
         return posix()
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(OWNER_ONLY)}

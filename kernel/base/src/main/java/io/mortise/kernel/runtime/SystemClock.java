@@ -4,7 +4,7 @@ package io.mortise.kernel.runtime;
 
 import io.mortise.spi.runtime.Clock;
 
-/** The machine's time. */
+/** A {@code Clock} that reads the system time. */
 public final class SystemClock implements Clock {
     @Override
     public long wallMillis() {

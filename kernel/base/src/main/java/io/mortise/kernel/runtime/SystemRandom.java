@@ -5,11 +5,11 @@ package io.mortise.kernel.runtime;
 import java.security.SecureRandom;
 import java.util.random.RandomGenerator;
 
-/** The machine's randomness. */
+/** Provides the system's secure random number generator. */
 public final class SystemRandom {
     private SystemRandom() {}
 
-    /** A cryptographically strong source that any thread may use; never blocks after start. */
+    /** Returns a thread-safe, cryptographically strong generator that never blocks once seeded. */
     public static RandomGenerator secure() {
         return new SecureRandom();
     }

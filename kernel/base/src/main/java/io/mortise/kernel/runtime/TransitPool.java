@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The pool from which large frames and bodies are reserved, first come first served. Any thread;
- * holders are never called under the pool's lock.
+ * The pool from which memory for large frames and bodies is reserved, in FIFO order. Thread-safe.
+ * Holders are never called under the pool's lock.
  */
 final class TransitPool {
     static final long STALL_SECONDS = 10;
@@ -68,7 +68,7 @@ final class TransitPool {
         };
     }
 
-    /** Tells the holders whose bytes arrive too slowly, if others wait. Called periodically. */
+    /** Notifies holders whose bytes arrive too slowly while others wait. Called periodically. */
     void reportStalls() {
         for (Claim claim : findStalls()) {
             claim.onLoop(() -> claim.holder.stalled(claim.stallRefusal()));

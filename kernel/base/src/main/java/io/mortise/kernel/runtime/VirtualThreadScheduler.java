@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Every task on a virtual thread of its own, started by one timer thread when its time has come.
- * Nothing is ever interrupted: an interrupt would close the file channel that the task happens to
- * use, for everyone.
+ * Runs each task on its own virtual thread, which a single timer thread starts when the task is
+ * due. Tasks are never interrupted, because an interrupt would close the file channel that the task
+ * is using, for all of its users.
  */
 public final class VirtualThreadScheduler implements Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VirtualThreadScheduler.class);
@@ -31,7 +31,7 @@ public final class VirtualThreadScheduler implements Scheduler, AutoCloseable {
     private final Set<Thread> running = ConcurrentHashMap.newKeySet();
     private final LongAdder failures = new LongAdder();
 
-    /** Of every task. Inherited from the caller, it would keep a stopped plugin in memory. */
+    /** The context loader of all tasks. Inheriting the caller's could leak a stopped plugin. */
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
     private volatile boolean closed;
@@ -39,7 +39,7 @@ public final class VirtualThreadScheduler implements Scheduler, AutoCloseable {
     /**
      * Starts the timer thread.
      *
-     * @param name prefix of the names of all its threads
+     * @param name the prefix of all thread names
      */
     public VirtualThreadScheduler(String name) {
         ThreadFactory timerThread = Thread.ofPlatform().name(name + "-timer").daemon().factory();
@@ -71,14 +71,12 @@ public final class VirtualThreadScheduler implements Scheduler, AutoCloseable {
         return timed;
     }
 
-    /** Tasks that threw, since start. */
+    /** Returns the number of tasks that have thrown an exception. */
     public long failures() {
         return failures.sum();
     }
 
-    /**
-     * Cancels what has not begun; tasks under way go on. Use {@link #awaitIdle} to wait for them.
-     */
+    /** Cancels pending tasks. Running tasks continue; use {@link #awaitIdle} to wait for them. */
     @Override
     public void close() {
         closed = true;
@@ -86,9 +84,9 @@ public final class VirtualThreadScheduler implements Scheduler, AutoCloseable {
     }
 
     /**
-     * Waits until no task runs.
+     * Waits until no task is running.
      *
-     * @return whether that happened within {@code nanos}
+     * @return true if all tasks ended within {@code nanos}
      */
     public boolean awaitIdle(long nanos) throws InterruptedException {
         long deadline = System.nanoTime() + nanos;
@@ -102,7 +100,7 @@ public final class VirtualThreadScheduler implements Scheduler, AutoCloseable {
     }
 
     private void start(Runnable task) {
-        // A thread that has ended keeps what it was given, and Felix keeps some such threads.
+        // A terminated thread still references its task, and Felix retains some of these threads.
         var handed = new AtomicReference<>(task);
         Thread thread = threads.newThread(() -> run(handed.getAndSet(null)));
         thread.setContextClassLoader(loader);
@@ -121,7 +119,7 @@ public final class VirtualThreadScheduler implements Scheduler, AutoCloseable {
         }
     }
 
-    /** One task that waits for its time, perhaps again and again. */
+    /** A delayed or periodic task. */
     private final class Timed implements Registration {
         private final Runnable task;
         private final long periodNanos;

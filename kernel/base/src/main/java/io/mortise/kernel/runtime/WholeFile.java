@@ -9,14 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Small files that people write, read at once. Nothing comes into being by looking for one. */
+/** Reads small user-edited files in one call. Never creates a file or directory. */
 public final class WholeFile {
     private WholeFile() {}
 
     /**
-     * Its bytes, or null if there is no such file.
+     * Returns the contents of a file, or null if it does not exist.
      *
-     * @throws IOException in plain words, naming the file
+     * @throws IOException with a user-readable message that names the file
      */
     public static byte @Nullable [] readIfPresent(Path file) throws IOException {
         try {
@@ -31,9 +31,9 @@ public final class WholeFile {
     }
 
     /**
-     * Its bytes.
+     * Returns the contents of a file that must exist.
      *
-     * @throws IOException in plain words, naming the file
+     * @throws IOException with a user-readable message that names the file
      */
     public static byte[] read(Path file) throws IOException {
         byte[] bytes = readIfPresent(file);

@@ -12,25 +12,28 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** A {@link Selector}, ready to be asked. Any thread. */
+/** A parsed {@link Selector} that can be evaluated against message headers. Thread-safe. */
 public final class CompiledSelector {
     private final Selector selector;
     private final Term condition;
 
     /**
-     * @throws IllegalArgumentException saying what is wrong, and where
+     * Parses a selector.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message gives the error and its
+     *     position
      */
     public CompiledSelector(Selector selector) {
         this.selector = selector;
         condition = SelectorParser.parse(selector.text());
     }
 
-    /** What it was made of. */
+    /** Returns the selector that was parsed. */
     public Selector selector() {
         return selector;
     }
 
-    /** What is wrong with a selector, and where; null if nothing is, or there is none. */
+    /** Returns a selector's syntax error and its position, or null if it is valid or null. */
     public static @Nullable String fault(@Nullable Selector selector) {
         try {
             if (selector != null) {
@@ -42,7 +45,7 @@ public final class CompiledSelector {
         }
     }
 
-    /** Whether a message with these headers is selected: not if nobody knows. */
+    /** Returns true if the condition is TRUE for these headers, and false if FALSE or UNKNOWN. */
     public boolean selects(List<Header> headers) {
         return condition.truth(name -> find(headers, name)) == Truth.TRUE;
     }

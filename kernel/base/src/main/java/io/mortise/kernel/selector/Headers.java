@@ -8,6 +8,6 @@ import org.jspecify.annotations.Nullable;
 /** The headers of one message. */
 @FunctionalInterface
 interface Headers {
-    /** The first of that name as text, or null. */
+    /** Returns the value of the first header with this name as text, or null if there is none. */
     @Nullable String get(String name);
 }

@@ -5,11 +5,11 @@ package io.mortise.kernel.selector;
 
 import org.jspecify.annotations.Nullable;
 
-/** Numbers as selectors know them: a {@link Long} where that is exact, else a {@link Double}. */
+/** Selector arithmetic. Integers that fit are a {@link Long}, other numbers a {@link Double}. */
 final class Numbers {
     private Numbers() {}
 
-    /** What a text says, or null if it is no number. */
+    /** Parses a number, or returns null if the text is not a number. */
     static @Nullable Number parse(String text) {
         boolean whole = true;
         for (int i = 0; i < text.length(); i++) {
@@ -23,7 +23,7 @@ final class Numbers {
         try {
             return whole ? whole(text) : Double.valueOf(text);
         } catch (NumberFormatException none) {
-            return null; // such as an empty one, or two signs
+            return null; // For example an empty string, or two signs.
         }
     }
 
@@ -45,7 +45,7 @@ final class Numbers {
                 : Double.compare(left.doubleValue(), right.doubleValue());
     }
 
-    /** Null: there is no result. */
+    /** Applies an arithmetic operator. Returns null for a division by zero. */
     static @Nullable Number calculate(char operator, Number left, Number right) {
         if (operator == '/' && right.doubleValue() == 0) {
             return null;

@@ -5,18 +5,20 @@ package io.mortise.kernel.selector;
 
 import java.util.stream.IntStream;
 
-/** What LIKE compares with: {@code %} for any characters, {@code _} for any one. */
+/** A LIKE pattern, in which {@code %} matches any sequence and {@code _} any one character. */
 final class Pattern {
     private static final int ANY = -1;
     private static final int ONE = -2;
     private static final int END = -3;
 
-    /** Characters, and those above. */
+    /** The pattern as code points and the constants ANY, ONE and END. */
     private final int[] parts;
 
     /**
-     * @param escape before a character that means itself; -1 for none
-     * @throws IllegalArgumentException nothing follows an escape
+     * Compiles a pattern.
+     *
+     * @param escape the character that makes the next one literal, or -1 for none
+     * @throws IllegalArgumentException if the pattern ends with the escape character
      */
     Pattern(String text, int escape) {
         IntStream.Builder found = IntStream.builder();
@@ -26,7 +28,8 @@ final class Pattern {
             if (c == escape) {
                 i++;
                 if (i == characters.length) {
-                    throw new IllegalArgumentException("nothing follows the last escape");
+                    throw new IllegalArgumentException(
+                            "the pattern ends with the escape character");
                 }
                 found.add(characters[i]);
             } else {
@@ -36,7 +39,7 @@ final class Pattern {
         parts = found.add(END).build().toArray();
     }
 
-    /** Goes back to the last {@code %} only: what lies before it needs no second look. */
+    /** Returns true if the text matches. Backtracking to the last {@code %} is sufficient. */
     boolean matches(String text) {
         int[] characters = text.codePoints().toArray();
         int at = 0;

@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Reads a selector: a method for each rule of its grammar, from what binds least to most. */
+/** A recursive-descent parser for selectors, with rules from lowest to highest precedence. */
 final class SelectorParser {
-    /** Beyond, parentheses and signs would take the stack. */
+    /** The maximum nesting of parentheses and unary operators, which prevents a stack overflow. */
     private static final int MOST_NESTED = 100;
 
     private final Tokens tokens;
@@ -27,7 +27,10 @@ final class SelectorParser {
     }
 
     /**
-     * @throws IllegalArgumentException saying what is wrong, and where
+     * Parses a selector.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message gives the error and its
+     *     position
      */
     static Term parse(String text) {
         SelectorParser parser = new SelectorParser(text);
@@ -38,7 +41,7 @@ final class SelectorParser {
         return all;
     }
 
-    // What a part has to be.
+    // Type checks.
 
     private Term condition(Supplier<Term> rule) {
         int at = tokens.at();
@@ -50,7 +53,7 @@ final class SelectorParser {
         return check(rule.get(), Kind.NUMBER, at);
     }
 
-    /** A header may be anything. */
+    /** Checks the type of a term. A header is accepted for every type. */
     private static Term check(Term term, Kind wanted, int at) {
         if (term.kind() != wanted && term.kind() != Kind.HEADER) {
             throw Tokens.fault(at, "expected " + name(wanted) + ", found " + name(term.kind()));
@@ -70,7 +73,7 @@ final class SelectorParser {
     private Term nested(Supplier<Term> rule) {
         nested++;
         if (nested > MOST_NESTED) {
-            throw tokens.fault("more than " + MOST_NESTED + " levels");
+            throw tokens.fault("more than " + MOST_NESTED + " levels of nesting");
         }
         Term found = rule.get();
         nested--;
@@ -169,10 +172,11 @@ final class SelectorParser {
         boolean order = relation != Relation.EQUAL && relation != Relation.DIFFERENT;
         Kind as = left.kind() == Kind.HEADER ? right.kind() : left.kind();
         if (right.kind() != as && right.kind() != Kind.HEADER) {
-            throw Tokens.fault(at, name(left.kind()) + " is never " + name(right.kind()));
+            throw Tokens.fault(
+                    at, name(left.kind()) + " cannot be compared with " + name(right.kind()));
         }
         if (order && as != Kind.NUMBER && as != Kind.HEADER) {
-            throw Tokens.fault(at, "only numbers have an order, not " + name(as));
+            throw Tokens.fault(at, "only numbers can be compared by order, found " + name(as));
         }
         return new Comparison(relation, order ? Kind.NUMBER : as, left, right);
     }
@@ -196,7 +200,7 @@ final class SelectorParser {
             int behind = tokens.at();
             String character = text();
             if (character.codePointCount(0, character.length()) != 1) {
-                throw Tokens.fault(behind, "an escape is one character");
+                throw Tokens.fault(behind, "ESCAPE must be exactly one character");
             }
             escape = character.codePointAt(0);
         }

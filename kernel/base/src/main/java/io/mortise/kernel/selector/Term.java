@@ -7,9 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** A part of a selector. It knows what its kind says, a header whatever it is asked for. */
+/**
+ * A node of a selector's expression tree. A term evaluates only as the type of its kind, except for
+ * a header, which is converted to the requested type.
+ */
 sealed interface Term {
-    /** What it is. */
+    /** The static type of a term. */
     enum Kind {
         TEXT,
         NUMBER,
@@ -19,12 +22,12 @@ sealed interface Term {
 
     Kind kind();
 
-    /** Null: nobody knows. */
+    /** Evaluates the term as text. Returns null if the value is unknown. */
     default @Nullable String text(Headers headers) {
         return null;
     }
 
-    /** Null: nobody knows. */
+    /** Evaluates the term as a number. Returns null if the value is unknown. */
     default @Nullable Number number(Headers headers) {
         return null;
     }
@@ -33,7 +36,7 @@ sealed interface Term {
         return Truth.UNKNOWN;
     }
 
-    /** What a header says; a number or a flag where its text is one. */
+    /** A header's value. It is also a number or a boolean if its text can be parsed as one. */
     record Header(String name) implements Term {
         @Override
         public Kind kind() {
@@ -95,10 +98,10 @@ sealed interface Term {
         }
     }
 
-    /** An operator and what stands behind it. */
+    /** An arithmetic operator and its right operand. */
     record Step(char operator, Term term) {}
 
-    /** Steps one after the other, however many: that takes no stack. */
+    /** A chain of arithmetic operations, evaluated in a loop so that its length uses no stack. */
     record Calculation(Term first, List<Step> steps) implements Term {
         @Override
         public Kind kind() {
@@ -119,7 +122,7 @@ sealed interface Term {
         }
     }
 
-    /** How two values may stand to each other. */
+    /** A comparison operator. */
     enum Relation {
         EQUAL,
         DIFFERENT,
@@ -128,7 +131,7 @@ sealed interface Term {
         GREATER,
         GREATER_OR_EQUAL;
 
-        /** Whether it holds where a comparison has come to {@code order}. */
+        /** Returns true if the relation holds for {@code order}, a {@code compareTo} result. */
         boolean holds(int order) {
             return switch (this) {
                 case EQUAL -> order == 0;
@@ -144,7 +147,8 @@ sealed interface Term {
     /**
      * Compares two values.
      *
-     * @param as what both are taken for; headers: for numbers if both are, else for texts
+     * @param as the type as which both are compared; two headers are compared as numbers if both
+     *     are numeric, and otherwise as text
      */
     record Comparison(Relation relation, Kind as, Term left, Term right) implements Term {
         @Override
@@ -227,7 +231,7 @@ sealed interface Term {
         }
     }
 
-    /** AND: as true as the least of them. */
+    /** AND: the minimum of the operands in the order FALSE, UNKNOWN, TRUE. */
     record All(List<Term> terms) implements Term {
         @Override
         public Kind kind() {
@@ -245,7 +249,7 @@ sealed interface Term {
         }
     }
 
-    /** OR: as true as the most of them. */
+    /** OR: the maximum of the operands in the order FALSE, UNKNOWN, TRUE. */
     record Any(List<Term> terms) implements Term {
         @Override
         public Kind kind() {

@@ -6,11 +6,11 @@ package io.mortise.kernel.selector;
 import java.util.Locale;
 import java.util.Set;
 
-/** Cuts a selector into words, one at a time. */
+/** The tokenizer for selectors. It reads one token at a time. */
 final class Tokens {
-    /** What the current one is. */
+    /** The type of a token. */
     enum Kind {
-        /** {@link #text} in upper case. */
+        /** A keyword, whose {@link #text} is in upper case. */
         KEYWORD,
         /** A header's name. */
         NAME,
@@ -41,17 +41,17 @@ final class Tokens {
         return kind;
     }
 
-    /** The current one, without quotes. */
+    /** Returns the text of the current token, without quotes. */
     String text() {
         return text;
     }
 
-    /** Whether it is that keyword or symbol. */
+    /** Returns true if the current token is the given keyword or symbol. */
     boolean is(String word) {
         return (kind == Kind.KEYWORD || kind == Kind.SYMBOL) && text.equals(word);
     }
 
-    /** Goes past it if it is that keyword or symbol. */
+    /** Consumes the current token and returns true if it is the given keyword or symbol. */
     boolean pass(String word) {
         boolean passed = is(word);
         if (passed) {
@@ -60,14 +60,14 @@ final class Tokens {
         return passed;
     }
 
-    /** Goes past that keyword or symbol, which has to be there. */
+    /** Consumes the given keyword or symbol, and throws if the current token is another one. */
     void expect(String word) {
         if (!pass(word)) {
             throw fault("expected " + word + ", found " + found());
         }
     }
 
-    /** The current one, for people. */
+    /** Describes the current token for an error message. */
     String found() {
         return switch (kind) {
             case END -> "the end";
@@ -77,7 +77,7 @@ final class Tokens {
         };
     }
 
-    /** Where the current one begins. */
+    /** Returns the index at which the current token begins. */
     int at() {
         return start;
     }
@@ -90,7 +90,7 @@ final class Tokens {
         return new IllegalArgumentException("selector, character " + (at + 1) + ": " + what);
     }
 
-    /** Goes to the next one. */
+    /** Reads the next token. */
     void advance() {
         while (next < source.length() && Character.isWhitespace(source.charAt(next))) {
             next++;
@@ -121,7 +121,7 @@ final class Tokens {
         return at < source.length() ? source.charAt(at) : -1;
     }
 
-    /** The quote itself stands there twice. */
+    /** Reads a quoted token, in which a doubled quote stands for the quote character. */
     private String quoted(char quote) {
         StringBuilder found = new StringBuilder();
         next++;
@@ -136,7 +136,7 @@ final class Tokens {
                 return found.toString();
             }
         }
-        throw fault("what begins with " + quote + " does not end");
+        throw fault("the opening quote " + quote + " is not closed");
     }
 
     private String number() {
@@ -150,7 +150,7 @@ final class Tokens {
             digits();
         }
         if (next < source.length() && inName(source.charAt(next))) {
-            throw fault("a number goes on with '" + source.charAt(next) + "'");
+            throw fault("a number is directly followed by '" + source.charAt(next) + "'");
         }
         return source.substring(start, next);
     }

@@ -3,9 +3,7 @@
 
 package io.mortise.kernel.selector;
 
-/**
- * What SQL says of a condition: one about something that is not there is neither true nor false.
- */
+/** SQL's three-valued logic, in which a condition on a missing value is UNKNOWN. */
 enum Truth {
     FALSE,
     UNKNOWN,

@@ -1,12 +1,13 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Conditions on the headers of a message, in the subset of SQL that JMS has. Pure.
+ * Parses and evaluates conditions on message headers, in the SQL subset of JMS selectors. Performs
+ * no I/O.
  *
  * <p>Imports no other package of the kernel.
  *
  * <ul>
- *   <li>Conditions mean what JMS says; a malformed one is refused, whatever it holds ({@code
+ *   <li>Conditions follow JMS semantics, and every malformed selector is rejected ({@code
  *       SelectorTest}).
  * </ul>
  */

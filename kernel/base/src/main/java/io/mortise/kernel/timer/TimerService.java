@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.Executor;
 
 /**
- * A {@link TimerWheel} that turns with a clock. Used on its executor, which runs one task at a
- * time, and where those whose time has come are told.
+ * Advances a {@link TimerWheel} with a clock. It must be used on its executor, which runs one task
+ * at a time and on which the visitor is called for expired timers.
  *
- * @param <T> who is told
+ * @param <T> the type of the object attached to a timer
  */
 public final class TimerService<T> {
-    /** So often somebody looks whether the clock was set. */
+    /** The maximum interval between checks whether the wall clock was adjusted. */
     private static final long LOOK_MILLIS = 1_000;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** The value of {@link #armedMillis} while timers are being told. */
+    /** The value of {@link #armedMillis} while expired timers are being processed. */
     private static final long TURNING = Long.MIN_VALUE;
 
     private final Clock clock;
@@ -49,19 +49,21 @@ public final class TimerService<T> {
         this.wheel = new TimerWheel<>(nowMillis());
     }
 
-    /** For times in milliseconds since 1970, which come sooner or later if the clock is set. */
+    /**
+     * Creates a service for times in milliseconds since the epoch. It follows clock adjustments.
+     */
     public static <T> TimerService<T> atTimes(
             Clock clock, Scheduler scheduler, Executor executor, TimerWheel.Visitor<T> visitor) {
         return new TimerService<>(clock, true, scheduler, executor, visitor);
     }
 
-    /** For durations, added to {@link #nowMillis}. */
+    /** Creates a service on the monotonic clock. Deadlines are {@link #nowMillis} plus a delay. */
     public static <T> TimerService<T> afterDurations(
             Clock clock, Scheduler scheduler, Executor executor, TimerWheel.Visitor<T> visitor) {
         return new TimerService<>(clock, false, scheduler, executor, visitor);
     }
 
-    /** The time that it goes by. */
+    /** Returns the current time on this service's clock. */
     public long nowMillis() {
         return wall ? clock.wallMillis() : clock.nanoTime() / NANOS_PER_MILLI;
     }
@@ -70,7 +72,7 @@ public final class TimerService<T> {
     public int add(long atMillis, T what, long number) {
         // During a turn, moving the wheel could put the timer into the slot that is being emptied.
         if (wheel.size() == 0 && armedMillis != TURNING) {
-            wheel.advance(nowMillis(), visitor); // it stood still
+            wheel.advance(nowMillis(), visitor); // An empty wheel is not advanced, so catch up.
         }
         int timer = wheel.add(atMillis, what, number);
         if (atMillis < armedMillis) {
@@ -105,7 +107,7 @@ public final class TimerService<T> {
     }
 
     private void turn() {
-        armedMillis = TURNING; // those that are added meanwhile are seen to below
+        armedMillis = TURNING; // Timers added during the turn are covered by arm() below.
         try {
             wheel.advance(nowMillis(), visitor);
         } finally {

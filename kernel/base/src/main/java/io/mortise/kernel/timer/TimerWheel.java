@@ -11,24 +11,24 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Times that something waits for. A hierarchy of wheels, each of whose slots spans a whole turn of
- * the one below: adding, taking back and coming due cost the same among ten as among ten million,
- * and a timer is a row in some arrays, no object. Not thread-safe, and without a clock: see {@link
- * TimerService}.
+ * A hierarchical timing wheel, in which each slot spans a full rotation of the wheel below. The
+ * cost of adding, cancelling and expiring a timer does not depend on the number of timers, and a
+ * timer is a row in a set of arrays rather than an object. It is not thread-safe and has no clock;
+ * see {@link TimerService}.
  *
- * <p>Delayed messages, deadlines of consumers, wills and expiring sessions may come by the million,
- * and most timers are taken back before their time. Whoever runs one task at a time has a wheel of
- * its own (a queue's lane, the sessions): one for the whole node would need a lock on the way of
- * each message with a deadline. A wheel keeps nothing over a restart. What a timer was made of is
- * durable where it belongs, in the state of a queue or session, and a start adds it anew.
+ * <p>There may be millions of delayed messages, consumer deadlines, wills and session expiries, and
+ * most timers are cancelled before they expire. Each serial executor (a queue's lane, the sessions)
+ * has its own wheel, because one wheel for the node would need a lock for every message with a
+ * deadline. Timers are not persisted: their deadlines are durable in the state of the queue or
+ * session, and are added again at startup.
  *
- * @param <T> who is told
+ * @param <T> the type of the object attached to a timer
  */
 public final class TimerWheel<T> {
-    /** No timer: less than any that {@link #add} returns. */
+    /** Denotes no timer. It is lower than every handle that {@link #add} returns. */
     public static final int NONE = -1;
 
-    /** Timers are told up to so many milliseconds late, never early. */
+    /** The resolution. Timers fire up to this many milliseconds late, and never early. */
     public static final int TICK_MILLIS = 4;
 
     private static final int TICK_BITS = 2;
@@ -36,43 +36,43 @@ public final class TimerWheel<T> {
     private static final int SLOTS = 1 << SLOT_BITS;
     private static final int WORDS = SLOTS / Long.SIZE;
 
-    /** Together they turn once in 139 years. */
+    /** The number of wheels. The top wheel rotates once in 139 years. */
     private static final int WHEELS = 5;
 
-    /** Time that goes back by no more is waited for. */
+    /** If the clock goes back by at most this many ticks, the wheel waits for it to catch up. */
     private static final long FEW_TICKS = 1000 >> TICK_BITS;
 
     private static final long FARTHEST = (1L << WHEELS * SLOT_BITS) - 1;
 
-    /** Is told when times come. */
+    /** The callback for expired timers. */
     @FunctionalInterface
     public interface Visitor<T> {
         /**
-         * The timer is gone already; others may be added and removed.
+         * Called after the expired timer has been removed. It may add and remove other timers.
          *
-         * @param number as it was added with
+         * @param number the number with which the timer was added
          */
         void due(T what, long number);
     }
 
-    /** First timer of each slot, by wheel; made when there is one. */
+    /** The first timer of each slot, by wheel. A wheel's array is allocated on first use. */
     private final int[] @Nullable [] heads = new int[WHEELS] @Nullable [];
 
-    /** Which slots have timers. */
+    /** A bitmap of the non-empty slots. */
     private final long[] taken = new long[WHEELS * WORDS];
 
     private final List<@Nullable Rows> rows = new ArrayList<>(1);
 
-    /** Which of these are there. */
+    /** The indexes of {@code rows} at which a block is allocated. */
     private final BitSet made = new BitSet();
 
-    /** Which of them have room. */
+    /** The indexes of the blocks that have a free row. */
     private final BitSet room = new BitSet();
 
     private long tick;
     private int size;
 
-    /** Some timers, side by side. */
+    /** A block of timers, stored in parallel arrays. */
     private static final class Rows {
         static final int BITS = 8;
         static final int COUNT = 1 << BITS;
@@ -81,10 +81,10 @@ public final class TimerWheel<T> {
         final long[] numbers = new long[COUNT];
         final @Nullable Object[] whats = new @Nullable Object[COUNT];
 
-        /** The next of its slot, or of those that are free. */
+        /** The next timer in the same slot, or the next row in the free list. */
         final int[] next = new int[COUNT];
 
-        /** The one before; of the first, -1 - its slot. */
+        /** The previous timer in the slot. For a slot's first timer, -1 minus the slot index. */
         final int[] previous = new int[COUNT];
 
         int free;
@@ -103,18 +103,20 @@ public final class TimerWheel<T> {
     }
 
     /**
-     * @param nowMillis where time stands
+     * Creates an empty wheel.
+     *
+     * @param nowMillis the current time
      */
     public TimerWheel(long nowMillis) {
         tick = nowMillis >> TICK_BITS;
     }
 
-    /** How many timers there are. */
+    /** Returns the number of pending timers. */
     public int size() {
         return size;
     }
 
-    /** What its arrays take in memory, with references of eight bytes. */
+    /** Returns the memory used by the wheel's arrays, assuming 8-byte references. */
     public long sizeBytes() {
         long bytes = (long) taken.length * Long.BYTES;
         for (int[] slots : heads) {
@@ -139,9 +141,9 @@ public final class TimerWheel<T> {
     }
 
     /**
-     * Adds a timer; one whose time is past is due at the next tick.
+     * Adds a timer. If its time has already passed, it expires at the next tick.
      *
-     * @return names it to {@link #remove}, until it is due
+     * @return a handle for {@link #remove}, valid until the timer expires or is removed
      */
     public int add(long atMillis, T what, long number) {
         int at = room.nextSetBit(0);
@@ -170,12 +172,12 @@ public final class TimerWheel<T> {
         return timer;
     }
 
-    /** When a timer is due. */
+    /** Returns the deadline of a pending timer. */
     public long atMillis(int timer) {
         return rows(timer).atMillis[row(timer)];
     }
 
-    /** Takes back a timer that is not due yet. */
+    /** Cancels a pending timer. */
     public void remove(int timer) {
         unlink(timer);
         free(timer);
@@ -192,7 +194,7 @@ public final class TimerWheel<T> {
         size--;
         room.set(at);
         if (of.used == 0 && room.cardinality() > 1) {
-            rows.set(at, null); // others have room
+            rows.set(at, null); // Free the empty block, since another has room.
             room.clear(at);
             made.clear(at);
         }
@@ -253,7 +255,7 @@ public final class TimerWheel<T> {
         }
     }
 
-    /** How many slots behind {@code slot} the next one with timers is, from 1; 0: there is none. */
+    /** Returns the distance from {@code slot} to the next non-empty slot, or 0 if there is none. */
     private int distance(int wheel, int slot) {
         for (int i = 0; i <= WORDS; i++) {
             int word = (slot + 1) / Long.SIZE + i & WORDS - 1;
@@ -269,7 +271,7 @@ public final class TimerWheel<T> {
         return 0;
     }
 
-    /** The next tick at which there is something to do. */
+    /** Returns the next tick at which timers expire or move to a lower wheel. */
     private long nextTick() {
         long next = Long.MAX_VALUE;
         for (int wheel = 0; wheel < WHEELS && size > 0; wheel++) {
@@ -282,13 +284,15 @@ public final class TimerWheel<T> {
         return next;
     }
 
-    /** When {@link #advance} is worth a call; {@link Long#MAX_VALUE}: not before one is added. */
+    /**
+     * Returns when to call {@link #advance} next, or {@link Long#MAX_VALUE} if there is no timer.
+     */
     public long nextMillis() {
         long next = nextTick();
         return next == Long.MAX_VALUE ? next : next << TICK_BITS;
     }
 
-    /** Tells {@code visitor} whose times have come. Time may also have gone back. */
+    /** Advances the wheel and calls {@code visitor} for expired timers. Time may go backwards. */
     public void advance(long nowMillis, Visitor<T> visitor) {
         long now = nowMillis >> TICK_BITS;
         if (now < tick - FEW_TICKS) {
@@ -306,7 +310,7 @@ public final class TimerWheel<T> {
         tick = Math.max(tick, now);
     }
 
-    /** The slot's time has come: its timers go to the wheels below. */
+    /** Moves the timers of a slot that has been reached to the lower wheels. */
     private void spread(int wheel, int slot) {
         int timer = head(wheel, slot);
         setHead(wheel, slot, NONE);
@@ -317,7 +321,7 @@ public final class TimerWheel<T> {
         }
     }
 
-    @SuppressWarnings("unchecked") // only add() puts them there
+    @SuppressWarnings("unchecked") // Only add() stores these objects.
     private void tell(int slot, Visitor<T> visitor) {
         for (int timer = head(0, slot); timer != NONE; timer = head(0, slot)) {
             Rows of = rows(timer);

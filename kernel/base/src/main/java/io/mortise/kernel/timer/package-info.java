@@ -1,14 +1,15 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Everything that waits for a time: one structure for few as for millions. Pure, apart from {@link
- * io.mortise.kernel.timer.TimerService}, which turns a wheel with a clock.
+ * A timing wheel that scales from a few timers to millions. Only {@link
+ * io.mortise.kernel.timer.TimerService}, which advances a wheel, uses a clock.
  *
  * <p>Imports no other package of the kernel.
  *
  * <ul>
- *   <li>Nothing comes early, and nothing more than 4 ms late ({@code TimerWheelTest}).
- *   <li>Times of day follow a clock that is set, durations do not ({@code TimerServiceTest}).
+ *   <li>A timer never fires early, and at most 4 ms late ({@code TimerWheelTest}).
+ *   <li>Absolute times follow adjustments of the clock, and durations do not ({@code
+ *       TimerServiceTest}).
  * </ul>
  */
 @NullMarked

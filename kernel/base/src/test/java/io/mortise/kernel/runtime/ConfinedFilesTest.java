@@ -58,7 +58,8 @@ final class ConfinedFilesTest {
                     .hasMessageContaining("lies outside of the allowed directories");
         }
         assertThatThrownBy(() -> files.read("none")).hasMessage("there is no file none");
-        assertThatThrownBy(() -> files.read("")).hasMessageContaining("is no file");
-        assertThatThrownBy(() -> files.read("a\0b")).hasMessageContaining("is no name of a file");
+        assertThatThrownBy(() -> files.read("")).hasMessageContaining("is not a regular file");
+        assertThatThrownBy(() -> files.read("a\0b"))
+                .hasMessageContaining("is not a valid file name");
     }
 }

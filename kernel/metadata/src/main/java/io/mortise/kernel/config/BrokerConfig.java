@@ -8,22 +8,22 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Everything that mortise.yaml says, checked.
+ * The validated contents of mortise.yaml.
  *
- * @param eventLoops threads that each protocol plugin gets for its connections
- * @param listeners by name; a listener that is not here is on loopback at its usual port
- * @param heldMessages limits of delayed and uncommitted messages
- * @param logs memory and housekeeping of the logs
- * @param plugins by id
- * @param connectors what they may reach on this machine
- * @param monitoring what the broker tells about itself
- * @param anonymous whether clients without credentials are let in (and judged by the rules)
- * @param anonymousWhere file and line of that, for messages
- * @param usersFileMode what the start does with users.yaml
- * @param requireSignedPlugins whether a plugin that did not come with the broker must be signed
- * @param stateIndex storage engine in whose ordered keys sessions lie that nobody uses, or {@link
+ * @param eventLoops the number of event loop threads of each protocol plugin
+ * @param listeners the listeners by name; one that is absent binds its default port on loopback
+ * @param heldMessages the limits for delayed and uncommitted messages
+ * @param logs the memory and maintenance settings of the logs
+ * @param plugins the plugin settings by plugin id
+ * @param connectors the local secrets that connectors may access
+ * @param monitoring the monitoring settings
+ * @param anonymous whether clients may connect without credentials; access rules still apply
+ * @param anonymousWhere the file and line of {@code anonymous}, for error messages
+ * @param usersFileMode how users.yaml is applied at startup
+ * @param requireSignedPlugins whether plugins that are not shipped with the broker must be signed
+ * @param stateIndex the storage engine whose ordered key store holds idle sessions, or {@link
  *     #IN_MEMORY}
- * @param stateIndexWhere file and line of that, for messages
+ * @param stateIndexWhere the file and line of {@code stateIndex}, for error messages
  */
 public record BrokerConfig(
         int nodeId,
@@ -50,18 +50,21 @@ public record BrokerConfig(
         plugins = Map.copyOf(plugins);
     }
 
-    /** What holds without a file. */
+    /** Returns the configuration that applies when there is no file. */
     public static BrokerConfig defaults() throws ConfigException {
         return BrokerConfigReader.read("mortise.yaml", "");
     }
 
-    /** The listener's settings. */
+    /** Returns a listener's settings, or the loopback defaults if it is not configured. */
     public ListenerConfig listener(String name) {
         ListenerConfig listener = listeners.get(name);
         return listener == null ? ListenerConfig.loopback(name) : listener;
     }
 
-    /** Returns the settings for a broker beside the real one: free ports, and no users.yaml. */
+    /**
+     * Returns a copy for a second broker on the same machine, with free ports and with users.yaml
+     * in additive mode.
+     */
     public BrokerConfig onFreePorts() {
         var free = new HashMap<String, ListenerConfig>();
         listeners.forEach((name, listener) -> free.put(name, listener.onFreePort()));
@@ -84,7 +87,7 @@ public record BrokerConfig(
                 stateIndexWhere);
     }
 
-    /** The plugin's settings; empty if it has none. */
+    /** Returns a plugin's settings, which are empty if it has none. */
     public PluginSection plugin(String id) {
         PluginSection section = plugins.get(id);
         return section == null ? new PluginSection(Map.of(), "plugins." + id) : section;

@@ -28,10 +28,10 @@ public final class BrokerConfigReader {
     }
 
     /**
-     * Reads a configuration.
+     * Parses and validates a configuration.
      *
-     * @param file for messages
-     * @param text YAML; empty for the defaults
+     * @param file the file name, for error messages
+     * @param text the YAML text, or an empty string for the defaults
      */
     public static BrokerConfig read(String file, String text) throws ConfigException {
         return read(file, Yaml.parse(file, text));
@@ -41,7 +41,7 @@ public final class BrokerConfigReader {
         return new BrokerConfigReader(file).read(new Section(file, "", root));
     }
 
-    /** The keys at the top of the file: those that a reading asks for. */
+    /** Returns the valid top-level keys, which it collects by reading an empty configuration. */
     static Set<String> topLevel() throws ConfigException {
         var empty = new Section("", "", new Yaml.Mapping(1, Map.of(), Map.of()));
         new BrokerConfigReader("").read(empty);
@@ -124,7 +124,7 @@ public final class BrokerConfigReader {
         return new TopicPolicy(partitions, configs(defaults), enabled, limit);
     }
 
-    /** Each by itself first, so that the fault has the line of the one that is wrong. */
+    /** Validates the topic defaults one by one, so that an error names the right line. */
     private static Map<String, String> configs(Section defaults) throws ConfigException {
         Map<String, String> configs = new TreeMap<>(defaults.flattened().settings());
         configs.remove("partitions");
@@ -167,7 +167,7 @@ public final class BrokerConfigReader {
     private static void alone(Section section) throws ConfigException {
         for (String key : List.of("peers", "clusterId")) {
             if (section.has(key)) {
-                throw section.fault(key, "only the carrier 'ratis' has it");
+                throw section.fault(key, "requires the carrier 'ratis'");
             }
         }
     }
@@ -177,14 +177,15 @@ public final class BrokerConfigReader {
             throws ConfigException {
         if (peers.stream().noneMatch(peer -> peer.id() == nodeId)) {
             throw section.fault(
-                    "peers", "name every node as id@host:port, this one (" + nodeId + ") too");
+                    "peers",
+                    "list every node as id@host:port, including this node (" + nodeId + ")");
         }
         if (clusterId == null || !clusterId.matches("[A-Za-z0-9_-]{22}")) {
             throw section.fault(
                     "clusterId",
-                    "needed, 22 characters of [A-Za-z0-9_-], the same on every node: that of the"
-                            + " node with the lowest id if it has data (data/meta.properties), else"
-                            + " any");
+                    "must be 22 characters of [A-Za-z0-9_-] and the same on every node. If the node"
+                        + " with the lowest id has data, use its cluster id (data/meta.properties);"
+                        + " otherwise choose any");
         }
     }
 
@@ -199,7 +200,7 @@ public final class BrokerConfigReader {
                         Integer.parseInt(text.substring(colon + 1)));
             }
         } catch (NumberFormatException e) {
-            // refused below
+            // Rejected below.
         }
         throw section.fault("peers", "value '" + text + "' is not allowed; allowed: id@host:port");
     }

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** The resource {@code all} of a rule as people write it: one rule for each kind of these. */
+/** The shorthand resource {@code all} in a rule, which expands to one rule per resource type. */
 public final class ClientResources {
     private static final String ALL = "all";
 
-    /** What clients use. */
+    /** The resource types that clients use, and to which {@code all} expands. */
     public static final List<ResourceType> TYPES =
             List.of(
                     ResourceType.TOPIC,
@@ -24,7 +24,7 @@ public final class ClientResources {
 
     private ClientResources() {}
 
-    /** Whether a rule is meant for all of them. */
+    /** Returns true if the resource is {@code all}, ignoring case. */
     public static boolean meant(@Nullable String resource) {
         return ALL.equalsIgnoreCase(resource);
     }

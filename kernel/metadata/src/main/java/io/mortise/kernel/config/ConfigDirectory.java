@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The directory of the configuration: mortise.yaml, and users.yaml beside it. Either may lack.
+ * The configuration directory, which holds mortise.yaml and users.yaml. Both are optional.
  *
- * @param environment variables of the process; those that are settings win over mortise.yaml
+ * @param environment the process's environment variables, whose settings override mortise.yaml
  */
 public record ConfigDirectory(Path path, Map<String, String> environment) {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -27,24 +27,24 @@ public record ConfigDirectory(Path path, Map<String, String> environment) {
         environment = Map.copyOf(environment);
     }
 
-    /** The files alone. */
+    /** Creates a configuration directory without environment overrides. */
     public ConfigDirectory(Path path) {
         this(path, Map.of());
     }
 
-    /** Where mortise.yaml is, or would be. */
+    /** Returns the path of mortise.yaml, which need not exist. */
     public Path file() {
         return path.resolve("mortise.yaml");
     }
 
-    /** Reads mortise.yaml and the environment; the defaults where neither says anything. */
+    /** Reads mortise.yaml and the environment, and uses defaults for settings that neither has. */
     public BrokerConfig config() throws ConfigException {
         String text = text(file());
         Yaml.Mapping written = Yaml.parse(file().toString(), text == null ? "" : text);
         return BrokerConfigReader.read(file().toString(), settings().over(written));
     }
 
-    /** Names of the environment variables that are settings. */
+    /** Returns the names of the environment variables that are settings. */
     public List<String> variables() throws ConfigException {
         return settings().names();
     }
@@ -53,18 +53,18 @@ public record ConfigDirectory(Path path, Map<String, String> environment) {
         return new Environment(environment, BrokerConfigReader.topLevel());
     }
 
-    /** The administrator that the environment asks for, or null. */
+    /** Returns the administrator that the environment defines, or null. */
     public @Nullable FirstAdministrator administrator() throws ConfigException {
         return FirstAdministrator.of(environment);
     }
 
-    /** Without the environment, which holds secrets. */
+    /** Omits the environment, which may contain secrets. */
     @Override
     public String toString() {
         return "ConfigDirectory[" + path + "]";
     }
 
-    /** Reads users.yaml; null if there is none. */
+    /** Reads users.yaml, or returns null if it does not exist. */
     public @Nullable UsersFile users() throws ConfigException {
         Path users = path.resolve("users.yaml");
         String text = text(users);
@@ -92,7 +92,7 @@ public record ConfigDirectory(Path path, Map<String, String> environment) {
         }
     }
 
-    /** UTF-8, or UTF-16 with a byte order mark, as some editors of Windows save files. */
+    /** Decodes UTF-8, or UTF-16 with a byte order mark, which some Windows editors write. */
     static String decoded(String file, byte[] bytes) throws ConfigException {
         boolean wide = bytes.length >= 2 && (bytes[0] & 0xFF ^ bytes[1] & 0xFF) == 1;
         Charset charset =

@@ -3,8 +3,8 @@
 package io.mortise.kernel.config;
 
 /**
- * A configuration that cannot be used. The message names file, line, key, value and what is
- * allowed.
+ * Thrown for an invalid configuration. The message names the file, line, key, value and the allowed
+ * values.
  */
 public final class ConfigException extends Exception {
     private static final long serialVersionUID = 1L;

@@ -5,11 +5,11 @@ package io.mortise.kernel.config;
 import java.util.List;
 
 /**
- * What the settings of connectors may refer to.
+ * The sources of secrets to which connector settings may refer.
  *
- * @param secretDirectories of files with secrets; relative ones lie in the home; empty: {@code
- *     secrets} beside mortise.yaml
- * @param secretVariables how the names of environment variables begin that hold secrets
+ * @param secretDirectories the directories with secret files, relative to the broker's home unless
+ *     absolute; if empty, the directory {@code secrets} next to mortise.yaml
+ * @param secretVariables the name prefixes of environment variables that hold secrets
  */
 public record ConnectorsConfig(List<String> secretDirectories, List<String> secretVariables) {
     private static final List<String> VARIABLES = List.of("MORTISE_SECRET_");

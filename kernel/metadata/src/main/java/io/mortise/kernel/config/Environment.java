@@ -16,14 +16,14 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The environment variables that are settings, such as {@code MORTISE_LISTENERS__MQTT__PORT}: two
- * underscores between levels, any case, and one underscore or none for {@code -}, {@code .} and
- * between the words of a name. Immutable.
+ * The settings given as environment variables, such as {@code MORTISE_LISTENERS__MQTT__PORT}. Two
+ * underscores separate levels, and case is ignored. A {@code -}, a {@code .} or a word boundary in
+ * a name is written as one underscore or omitted. Immutable.
  */
 final class Environment {
     private static final String PREFIX = "MORTISE_";
 
-    /** What connectors refer to, and what Kubernetes sets for a service named mortise-*. */
+    /** Names that are not settings: connector secrets, and Kubernetes variables for mortise-*. */
     private static final Pattern FOREIGN_NAME =
             Pattern.compile(
                     "MORTISE_SECRET_.*|.*[^_]_(SERVICE_HOST|SERVICE_PORT(_.*)?"
@@ -31,19 +31,21 @@ final class Environment {
 
     private static final Pattern SERVICE_ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
 
-    /** Other text is taken as it is: YAML would cut a secret at '#' and read '&' as an anchor. */
+    /**
+     * Other values are literal, since YAML would cut a secret at '#' and read {@code &} as anchor.
+     */
     private static final Pattern LOOKS_LIKE_YAML =
             Pattern.compile("(?s)null|~|([\\[{\"']|- |[\\w.-]+:\\s).*");
 
     private record Variable(String name, List<String> levels, String value) {}
 
-    /** A section before the settings in it, so that these win. */
+    /** Sorted by depth, so that a single setting overrides the section that contains it. */
     private final List<Variable> variables = new ArrayList<>();
 
     /**
-     * Picks the settings out of all variables. An empty one counts as not set.
+     * Selects the settings from all environment variables. Empty variables count as not set.
      *
-     * @param topLevel the keys at the top of mortise.yaml
+     * @param topLevel the top-level keys of mortise.yaml
      */
     Environment(Map<String, String> all, Collection<String> topLevel) throws ConfigException {
         Map<List<String>, String> taken = new HashMap<>();
@@ -64,7 +66,7 @@ final class Environment {
         variables.sort(Comparator.comparingInt(variable -> variable.levels().size()));
     }
 
-    /** Empty if the variable is no setting. */
+    /** Returns the path of the setting that a variable names, or an empty list if it names none. */
     private static List<String> levels(String name, String value, Collection<String> topLevel)
             throws ConfigException {
         String upper = name.toUpperCase(Locale.ROOT);
@@ -91,12 +93,12 @@ final class Environment {
         return List.of();
     }
 
-    /** Names of the variables that are settings. */
+    /** Returns the names of the variables that are settings. */
     List<String> names() {
         return variables.stream().map(Variable::name).toList();
     }
 
-    /** The file with these settings in place of its own. Sections are merged, lists replaced. */
+    /** Applies these settings over the file's. Sections are merged and lists are replaced. */
     Yaml.Mapping over(Yaml.Mapping file) throws ConfigException {
         Yaml.Mapping root = file;
         for (Variable variable : variables) {
@@ -138,7 +140,7 @@ final class Environment {
         return new Yaml.Mapping(base.line(), entries, base.lines(), variables);
     }
 
-    /** The one of {@code names} that a variable means by {@code name}, or null. */
+    /** Returns the element of {@code names} that matches a variable's {@code name}, or null. */
     static @Nullable String spelling(String name, Collection<String> names) {
         if (names.contains(name)) {
             return name;

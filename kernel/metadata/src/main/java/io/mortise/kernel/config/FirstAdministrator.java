@@ -14,17 +14,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The administrator that the environment asks for, so that a container can listen beyond loopback
- * from its first start on.
+ * The initial administrator defined by environment variables, which lets a container listen on a
+ * non-loopback address from its first start.
  *
- * @param password null: one is generated, and only for a broker that has no user
+ * @param password the password, or null to generate one, which happens only if the broker has no
+ *     users
  */
 public record FirstAdministrator(String name, @Nullable String password) {
     private static final String USER = "MORTISE_ADMIN_USER";
     private static final String PASSWORD = "MORTISE_ADMIN_PASSWORD";
     private static final String PASSWORD_FILE = "MORTISE_ADMIN_PASSWORD_FILE";
 
-    /** Null if none of the variables is set; an empty one counts as not set. */
+    /** Returns the administrator, or null if all its variables are unset or empty. */
     static @Nullable FirstAdministrator of(Map<String, String> environment) throws ConfigException {
         String name = environment.getOrDefault(USER, "").strip();
         String password = environment.getOrDefault(PASSWORD, "");
@@ -33,7 +34,7 @@ public record FirstAdministrator(String name, @Nullable String password) {
             throw new ConfigException(
                     PASSWORD + " and " + PASSWORD_FILE + " are both set: keep one of them");
         }
-        // A secret that was made with echo ends with a line break, which nobody means.
+        // A secret written with echo ends with a line break, which is not part of the password.
         password = (file.isEmpty() ? password : read(file)).replaceFirst("[\r\n]+\\z", "");
         if (password.isEmpty() && !file.isEmpty()) {
             throw new ConfigException(PASSWORD_FILE + ": " + file + " is empty");
@@ -52,7 +53,7 @@ public record FirstAdministrator(String name, @Nullable String password) {
         return administrator;
     }
 
-    /** The rules of its role. */
+    /** Returns the rules that grant this user the administrator role. */
     public List<AccessRule> rules() {
         return Role.ADMINISTRATOR.rules(TenantId.DEFAULT, name);
     }

@@ -3,7 +3,7 @@
 package io.mortise.kernel.config;
 
 /**
- * How many messages may wait until they are due or committed.
+ * Limits on the number of held messages, which wait until they are due or committed.
  *
  * @param maxPerTopic the limit for each topic
  * @param maxPerTenant the limit for all topics of a tenant together

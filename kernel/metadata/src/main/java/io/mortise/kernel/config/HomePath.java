@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Paths as shells read them: {@code ~} is the home folder of who runs the broker. */
+/** Expands a leading {@code ~} in paths to the home directory of the broker's user. */
 final class HomePath {
     private static final Pattern VARIABLE = Pattern.compile("(^|/)\\$[{A-Z]");
 
     private HomePath() {}
 
-    /** Reads a list of paths. One path may stand for a list of one. */
+    /** Reads a list of paths. A single path is treated as a list of one. */
     static List<String> list(Section section, String key) throws ConfigException {
         List<String> paths = new ArrayList<>();
         for (String path : section.list(key, List.of())) {

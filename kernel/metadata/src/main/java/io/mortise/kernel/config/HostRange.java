@@ -8,16 +8,18 @@ import java.net.InetAddress;
 import java.util.Arrays;
 
 /**
- * The peers that a rule or a listener names: one address, or all of a network, written {@code
- * ADDRESS/BITS}. Addresses of IPv4 are the same when they are written as IPv6 has them ({@code
- * ::ffff:10.0.0.1}). Immutable.
+ * The peer addresses that a rule or listener names: a single address, or a network written as
+ * {@code ADDRESS/BITS}. An IPv4-mapped IPv6 address ({@code ::ffff:10.0.0.1}) is equivalent to the
+ * IPv4 address. Immutable.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record HostRange(byte[] network, int bits) {
     private static final int MAPPED_BITS = 96;
 
     /**
-     * @return null if it is neither an address nor a network
+     * Parses an address or a network.
+     *
+     * @return the range, or null if the text is neither
      */
     public static @Nullable HostRange parse(String text) {
         int slash = text.indexOf('/');
@@ -43,7 +45,7 @@ public record HostRange(byte[] network, int bits) {
                 : -1;
     }
 
-    /** 4 or 16 bytes; an interface after {@code %} says nothing of who it is. */
+    /** Parses an address into 4 or 16 bytes, ignoring a {@code %} zone. Returns null if invalid. */
     private static byte @Nullable [] address(String text) {
         int scope = text.indexOf('%');
         try {
@@ -54,7 +56,9 @@ public record HostRange(byte[] network, int bits) {
     }
 
     /**
-     * @param host a peer's address as text
+     * Returns true if the address is in this range.
+     *
+     * @param host a peer's IP address as text
      */
     public boolean contains(String host) {
         byte[] address = address(host);

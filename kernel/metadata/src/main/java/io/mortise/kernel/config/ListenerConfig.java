@@ -7,19 +7,20 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * One entry below {@code listeners:}.
+ * One entry below {@code listeners:} in mortise.yaml.
  *
- * @param protocol the listener that a plugin asks for, of which this is one more; or its own name
- * @param enabled false: its port stays closed
- * @param bind addresses; loopback unless said otherwise
- * @param port 0: the plugin's usual one
- * @param advertised what clients are told; null: where the listener is
- * @param tls null: plain
- * @param webSocket null: none
- * @param proxies addresses and networks that send a PROXY header; empty: none is expected
- * @param maxConnections at once; one more is closed as it comes
- * @param where file and line of {@code bind}, for messages
- * @param declared file and line of the listener itself, for messages
+ * @param protocol the listener name that a plugin requests and that this listener also serves; by
+ *     default this listener's own name
+ * @param enabled false if the port stays closed
+ * @param bind the addresses to bind; loopback by default
+ * @param port the port, or 0 for the plugin's default
+ * @param advertised the address advertised to clients, or null for the bound address
+ * @param tls the TLS settings, or null for plaintext
+ * @param webSocket the WebSocket settings, or null if WebSocket is off
+ * @param proxies the addresses and networks that send a PROXY header; empty if none is expected
+ * @param maxConnections the maximum number of open connections; others are closed on accept
+ * @param where the file and line of {@code bind}, for error messages
+ * @param declared the file and line of the listener, for error messages
  */
 public record ListenerConfig(
         String name,
@@ -34,10 +35,10 @@ public record ListenerConfig(
         int maxConnections,
         String where,
         String declared) {
-    /** Where a listener is that mortise.yaml does not name: on this machine only. */
+    /** The default bind addresses, which are reachable only from this machine. */
     public static final List<String> LOOPBACK = List.of("127.0.0.1", "::1");
 
-    /** Connections at once where nothing is said. */
+    /** The default maximum number of open connections. */
     public static final int MAX_CONNECTIONS = 100_000;
 
     /** The protocol whose listeners speak HTTP, and MQTT over WebSocket at one path. */
@@ -65,20 +66,20 @@ public record ListenerConfig(
     }
 
     /**
-     * What clients are told.
+     * The address that is advertised to clients.
      *
-     * @param host an IPv6 address without brackets
-     * @param port 0: the port that is bound
+     * @param host the host; an IPv6 address has no brackets
+     * @param port the port, or 0 for the bound port
      */
     public record Advertised(String host, int port) {}
 
     /**
-     * PEM files.
+     * The PEM files of a TLS listener.
      *
-     * @param certificate the chain, the server's own first
-     * @param key not encrypted
-     * @param clients authorities whose certificates clients may show, or null if none are asked for
-     * @param requireClientCertificate whether clients must show one
+     * @param certificate the certificate chain, starting with the server's certificate
+     * @param key the unencrypted private key
+     * @param clients the authorities trusted for client certificates, or null to request none
+     * @param requireClientCertificate whether clients must present a certificate
      */
     public record Tls(
             String certificate,
@@ -87,19 +88,18 @@ public record ListenerConfig(
             boolean requireClientCertificate) {}
 
     /**
-     * MQTT over WebSocket.
+     * The settings for MQTT over WebSocket.
      *
-     * @param path null: every one
-     * @param origins of the web pages that may connect, in lower case, or {@code *}; null if none
-     *     are named
-     * @param asked false where it is on by default only
+     * @param path the request path, or null for any path
+     * @param origins the allowed origins in lower case, or {@code *}; null if none are configured
+     * @param asked true if configured explicitly, false if enabled only by default
      */
     public record WebSocket(@Nullable String path, @Nullable List<String> origins, boolean asked) {
-        /** What a listener of the administration has unless it says otherwise. */
+        /** The default for admin listeners. */
         static final WebSocket OF_ADMIN = new WebSocket("/mqtt", null, false);
     }
 
-    /** What holds without a line in mortise.yaml. */
+    /** Returns the default settings of a listener that mortise.yaml does not mention. */
     public static ListenerConfig loopback(String name) {
         return new ListenerConfig(
                 name,

@@ -30,7 +30,7 @@ final class ListenersReader {
         this.file = file;
     }
 
-    /** By name. */
+    /** Returns the configured listeners by name. */
     Map<String, ListenerConfig> read(Section section) throws ConfigException {
         Map<String, ListenerConfig> listeners = new LinkedHashMap<>();
         for (String name : section.keys()) {
@@ -42,7 +42,7 @@ final class ListenersReader {
                 throw section.section(listener.name())
                         .fault(
                                 "protocol",
-                                "'%s' is a listener of the protocol '%s', and no protocol itself"
+                                "'%s' is a listener of the protocol '%s', not a protocol"
                                         .formatted(named.name(), named.protocol()));
             }
         }
@@ -54,7 +54,7 @@ final class ListenersReader {
         String protocol = section.text("protocol", name);
         List<String> bind = section.list("bind", ListenerConfig.LOOPBACK);
         if (bind.isEmpty()) {
-            throw section.fault("bind", "names no address");
+            throw section.fault("bind", "must list at least one address");
         }
         String path = "listeners." + name + ".bind";
         var listener =
@@ -108,7 +108,8 @@ final class ListenersReader {
         if (required && clients == null) {
             throw section.fault(
                     "requireClientCertificate",
-                    "needs 'clients', the file of the authorities that sign them");
+                    "needs 'clients', the file of the certificate authorities that sign client"
+                            + " certificates");
         }
         return new Tls(
                 HomePath.of(section, "certificate", section.required("certificate")),
@@ -130,7 +131,7 @@ final class ListenersReader {
         if (!admin && !protocol.equals("mqtt")) {
             throw listener.fault(
                     "websocket",
-                    "only listeners with 'protocol: mqtt' or 'protocol: admin' have it");
+                    "only listeners with 'protocol: mqtt' or 'protocol: admin' support it");
         }
         String usualPath = admin ? WebSocket.OF_ADMIN.path() : null;
         if (flag) {

@@ -7,17 +7,17 @@ import io.netty.util.internal.PlatformDependent;
 import java.util.List;
 
 /**
- * Memory and housekeeping of the logs of this node.
+ * The memory and maintenance settings of this node's logs.
  *
- * @param ringBytes memory that holds the newest batches of all partitions
- * @param unwrittenBytes of one storage engine in one directory: what is sequenced and not written
- *     yet
- * @param snapshotBytes a partition's state is written after so many bytes
- * @param producerExpirySeconds idempotent producers that were silent for so long are forgotten
- * @param retentionCheckSeconds between two looks at what retention lets go
- * @param compactionCheckSeconds between two looks at what can be compacted
- * @param compactionMapBytes memory for the keys that one compaction takes in
- * @param directories that keep logs beside the data directory; relative ones lie in the home
+ * @param ringBytes the memory that caches the newest batches of all partitions
+ * @param unwrittenBytes the limit for sequenced but unwritten bytes, per engine and directory
+ * @param snapshotBytes the number of appended bytes after which a partition's state is saved
+ * @param producerExpirySeconds the idle time after which an idempotent producer's state expires
+ * @param retentionCheckSeconds the interval between retention checks
+ * @param compactionCheckSeconds the interval between compaction checks
+ * @param compactionMapBytes the memory for the key map of one compaction
+ * @param directories log directories in addition to the data directory, relative to the broker's
+ *     home unless absolute
  */
 public record LogsConfig(
         long ringBytes,
@@ -28,7 +28,7 @@ public record LogsConfig(
         int compactionCheckSeconds,
         long compactionMapBytes,
         List<String> directories) {
-    /** What holds without a line in mortise.yaml. */
+    /** The default settings. */
     public static final LogsConfig DEFAULT =
             new LogsConfig(64L << 20, 32L << 20, 16L << 20, 86_400, 30, 15, 24L << 20, List.of());
 
@@ -82,7 +82,7 @@ public record LogsConfig(
         return Math.clamp(PlatformDependent.maxDirectMemory() / 3, MB, DEFAULT.ringBytes);
     }
 
-    /** It lies outside the heap, where connections need room too. */
+    /** Reads {@code ringBytes}. It is limited because connections also need direct memory. */
     private static long ring(Section section) throws ConfigException {
         long most = Math.max(DEFAULT.ringBytes, PlatformDependent.maxDirectMemory() / 2);
         long ring = section.number("ringBytes", UNSET, MB, Long.MAX_VALUE);

@@ -7,22 +7,22 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Who carries the metadata.
+ * The section {@code metadata} of mortise.yaml, which selects how metadata is stored.
  *
- * @param clusterId 22 characters of base64url, the same on every node of a group; null: this node's
- *     own
- * @param peers all nodes of the group, this one included; empty for the local carrier
+ * @param clusterId 22 base64url characters, the same on every node of a group; null to use this
+ *     node's own id
+ * @param peers all nodes of the group, including this one; empty for the local carrier
  */
 public record MetadataConfig(Carrier carrier, @Nullable String clusterId, List<Peer> peers) {
     public MetadataConfig {
         peers = List.copyOf(peers);
     }
 
-    /** The carriers. */
+    /** The implementations of the metadata log. */
     public enum Carrier {
         /** A log on this node's disk. */
         LOCAL,
-        /** Apache Ratis, for two nodes and more. */
+        /** A log replicated with Apache Ratis, for two or more nodes. */
         RATIS
     }
 

@@ -5,7 +5,7 @@ package io.mortise.kernel.config;
 /**
  * The section {@code monitoring} of mortise.yaml.
  *
- * @param sysIntervalSeconds between updates of the {@code $SYS} topics; 0: there are none
+ * @param sysIntervalSeconds the update interval of the {@code $SYS} topics; 0 disables them
  * @param oldTransactionSeconds the age at which an open transaction raises an alarm
  */
 public record MonitoringConfig(int sysIntervalSeconds, int oldTransactionSeconds) {

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.Locale;
 
-/** Finds what someone probably meant. */
+/** Suggests the known name that is closest to a misspelled one. */
 public final class NearestName {
     private NearestName() {}
 
-    /** The known name that differs least from {@code name}, or null if none is near. */
+    /** Returns the known name with the smallest edit distance, or null if none is close. */
     public static @Nullable String of(String name, Collection<String> known) {
         String nearest = null;
         int least = Math.max(2, name.length() / 2);
@@ -27,8 +27,8 @@ public final class NearestName {
     }
 
     /**
-     * The known name that {@code name} can hardly be told from: another case, one slip of the
-     * fingers, or two in a long name. Null if there is none.
+     * Returns the known name of which {@code name} is very likely a typo, or null. The two may
+     * differ in case and by one edit, or by two edits if the name has at least 8 characters.
      */
     public static @Nullable String misspelt(String name, Collection<String> known) {
         String nearest = of(name, known);
@@ -41,8 +41,8 @@ public final class NearestName {
     }
 
     /**
-     * Insertions, deletions and replacements of one character, and exchanges of two neighbours
-     * (Damerau and Levenshtein).
+     * Returns the Damerau-Levenshtein distance, which counts insertions, deletions, substitutions
+     * and transpositions of adjacent characters.
      */
     private static int distance(String a, String b) {
         int[][] rows = new int[a.length() + 1][b.length() + 1];

@@ -7,11 +7,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What mortise.yaml and the environment say to a plugin; its own schema judges it.
+ * A plugin's settings from mortise.yaml and the environment, not yet validated against its schema.
  *
- * @param settings nested keys joined by dots, lists by commas
- * @param variables the environment variable that a setting came from, by its key
- * @param where file and line, or variable, for messages
+ * @param settings the values by key; nested keys are joined by dots and list items by commas
+ * @param variables the environment variable that supplied a setting, by key
+ * @param where the file and line, or the variable, for error messages
  */
 public record PluginSection(
         Map<String, String> settings, Map<String, String> variables, String where) {
@@ -20,12 +20,12 @@ public record PluginSection(
         variables = Map.copyOf(variables);
     }
 
-    /** Settings of which none came from the environment. */
+    /** Creates a section without settings from the environment. */
     public PluginSection(Map<String, String> settings, String where) {
         this(settings, Map.of(), where);
     }
 
-    /** The same with the keys that came from the environment spelt as in {@code known}. */
+    /** Returns a copy in which keys from the environment are spelled as in {@code known}. */
     public PluginSection spelt(Collection<String> known) {
         var values = new HashMap<>(settings);
         var origins = new HashMap<>(variables);

@@ -12,15 +12,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Durations and sizes as people write them, {@code 7d} and {@code 64MB}, for settings that are
- * whole numbers of the unit that their name ends with: {@code retention.ms}, {@code ringBytes},
- * {@code checkpointSeconds}.
+ * Parses durations and sizes with a unit, such as {@code 7d} and {@code 64MB}. This applies to
+ * integer settings whose name ends with their unit, such as {@code retention.ms}, {@code ringBytes}
+ * and {@code checkpointSeconds}.
  */
 public final class Quantity {
     private static final Pattern WITH_UNIT =
             Pattern.compile("([0-9]{1,18}(?:\\.[0-9]{1,9})?) ?([A-Za-z]{1,7})");
 
-    /** In bytes; the prefixes are powers of 1024, as everywhere in the broker. */
+    /** The size units in bytes. Prefixes are powers of 1024, as everywhere in the broker. */
     private static final Map<String, Long> SIZES =
             Map.ofEntries(
                     Map.entry("b", 1L),
@@ -37,7 +37,7 @@ public final class Quantity {
                     Map.entry("tb", 1L << 40),
                     Map.entry("tib", 1L << 40));
 
-    /** In milliseconds. */
+    /** The duration units in milliseconds. */
     private static final Map<String, Long> DURATIONS =
             Map.of(
                     "ms", 1L,
@@ -48,7 +48,7 @@ public final class Quantity {
                     "d", 86_400_000L,
                     "w", 604_800_000L);
 
-    /** What a setting's name ends with, and the unit that its number has. */
+    /** The suffixes of setting names, and the units that they imply. */
     private static final List<Unit> UNITS =
             List.of(
                     new Unit("bytes", SIZES, 1, "bytes, or as in 64kB, 16MB, 2GB"),
@@ -70,10 +70,10 @@ public final class Quantity {
     }
 
     /**
-     * The value as a whole number of the setting's unit.
+     * Converts a value with a unit to an integer in the setting's unit.
      *
-     * @return {@code value} itself if it has no unit, none that fits the setting, or is no whole
-     *     number of the setting's
+     * @return the integer as text, or {@code value} unchanged if it has no unit, its unit does not
+     *     apply to the setting, or the result is not an integer
      */
     public static String plain(String key, String value) {
         Matcher parts = WITH_UNIT.matcher(value.trim());
@@ -97,7 +97,7 @@ public final class Quantity {
         }
     }
 
-    /** Behind "allowed: whole numbers ...": the unit and how to write it; empty if it has none. */
+    /** Returns an error message suffix that explains the setting's unit, or "" if it has none. */
     public static String hint(String key) {
         Unit unit = unit(key);
         return unit == null ? "" : " (" + unit.words + ")";

@@ -19,13 +19,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A name for a set of ordinary rules. Nothing else is stored: a user has the highest role of which
- * it has every rule. So the sets never change, or users would lose their roles by an upgrade.
+ * A named set of ordinary access rules. Only the rules are stored: a user has the highest role
+ * whose rules are all granted to the user. The sets must therefore never change, or users would
+ * lose their roles in an upgrade.
  */
 public enum Role {
-    /** Sees everything and reads messages; takes none out of a queue and joins no group. */
+    /** May view everything and read messages, but not consume from queues or join groups. */
     READER,
-    /** Also works with topics, groups, queues, clients and connectors. */
+    /** May also manage topics, groups, queues, clients and connectors. */
     OPERATOR,
     /** May do everything. */
     ADMINISTRATOR;
@@ -41,15 +42,16 @@ public enum Role {
     private static final List<ResourceType> ADMINISTERED =
             List.of(ResourceType.PLUGIN, ResourceType.USER, ResourceType.CLUSTER);
 
-    /** As people write it. */
+    /** Returns the role's name as users write it, in lower case. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /**
-     * The rules that give this role to a user.
+     * Returns the rules that grant this role to a user.
      *
-     * @throws IllegalArgumentException the name stands for others, or is too long for a rule
+     * @throws IllegalArgumentException if the name is {@code *}, is the anonymous principal's, or
+     *     is too long for a rule
      */
     public List<AccessRule> rules(TenantId tenant, String user) {
         if (user.equals("*") || user.equals(Principal.ANONYMOUS.name())) {

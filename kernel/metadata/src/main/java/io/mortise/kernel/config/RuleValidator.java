@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * users.yaml, the HTTP API, the command line and Kafka's ACL requests is checked here.
  */
 public final class RuleValidator {
-    /** What stands for the client that asks in the rules of mosquitto and EMQX. */
+    /** The placeholders for the current client in the rules of Mosquitto and EMQX. */
     private static final Pattern PLACEHOLDER =
             Pattern.compile("%[uc]|\\$?\\{(username|client_?id)}");
 
@@ -32,9 +32,9 @@ public final class RuleValidator {
         if (!typeChosen && pattern.length() > 1 && pattern.indexOf('*') >= 0) {
             return "pattern '"
                     + pattern
-                    + "': only '*' alone stands for every name. Say with the pattern type what is"
-                    + " meant: 'prefix' for what names begin with, 'filter' for an MQTT topic"
-                    + " filter, 'literal' if the name has a '*' in it";
+                    + "': only '*' alone stands for every name. Set the pattern type: 'prefix' to"
+                    + " match the start of names, 'filter' for an MQTT topic filter, or 'literal'"
+                    + " if the name contains a '*'";
         }
         if (!rule.host().equals("*") && HostRange.parse(rule.host()) == null) {
             return "host '"
@@ -61,7 +61,7 @@ public final class RuleValidator {
                         + "': '"
                         + level
                         + "' does not stand for the client here. Add a rule for each user, or use"
-                        + " the pattern type 'regex', which knows {client_id}";
+                        + " the pattern type 'regex', which supports {client_id}";
             }
         }
         boolean wildcards = pattern.indexOf('+') >= 0 || pattern.indexOf('#') >= 0;

@@ -31,7 +31,9 @@ final class SecretValues {
     private final Map<String, String> environment;
 
     /**
-     * @param usersFile relative paths begin in its directory
+     * Creates a resolver for the secrets of one file.
+     *
+     * @param usersFile the file against whose directory relative paths are resolved
      */
     SecretValues(Path usersFile, Map<String, String> environment) {
         this.usersFile = usersFile;

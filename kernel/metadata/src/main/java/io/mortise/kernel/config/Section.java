@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads one section: every key is asked for, and what nobody asked for is refused by {@link #done}.
+ * Reads one section of a YAML file. It records the keys that are requested, and {@link #done}
+ * rejects all others as unknown.
  */
 final class Section {
     private final String file;
@@ -34,8 +35,8 @@ final class Section {
     }
 
     /**
-     * For messages: the variable that set a key, or its file and line; those of the section if the
-     * key is not there.
+     * Returns a key's location for error messages: the variable that set it, or its file and line.
+     * For an absent key, returns the section's location.
      */
     String where(String key) {
         String variable = node.variables().get(spelt(key));
@@ -46,17 +47,17 @@ final class Section {
         return line == null ? where : file + " line " + line;
     }
 
-    /** The keys that were asked for so far. */
+    /** Returns the keys requested so far. */
     Set<String> known() {
         return Set.copyOf(known);
     }
 
-    /** The keys present. */
+    /** Returns the keys that the section contains. */
     Set<String> keys() {
         return node.entries().keySet();
     }
 
-    /** The section under {@code key}; an empty one if it is absent. */
+    /** Returns the section under {@code key}, or an empty section if it is absent. */
     Section section(String key) throws ConfigException {
         Yaml value = value(key);
         if (value instanceof Yaml.Mapping mapping) {
@@ -131,7 +132,7 @@ final class Section {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // refused below, as a number out of bounds is
+            // Rejected below, like a number that is out of range.
         }
         throw fault(
                 key,
@@ -160,7 +161,7 @@ final class Section {
                 key, "value '" + value + "' is not allowed; allowed: " + String.join(", ", names));
     }
 
-    /** A list, or one value as a list of one. */
+    /** Reads a list. A single value is treated as a list of one. */
     List<String> list(String key, List<String> fallback) throws ConfigException {
         Yaml value = value(key);
         if (value == null) {
@@ -180,7 +181,7 @@ final class Section {
         return items;
     }
 
-    /** The sections of a list of sections. */
+    /** Reads a list of sections. */
     List<Section> sections(String key) throws ConfigException {
         Yaml value = value(key);
         List<Section> sections = new ArrayList<>();
@@ -198,8 +199,9 @@ final class Section {
     }
 
     /**
-     * Everything below as text: nested keys joined by dots, lists by commas, keys without a value
-     * left out. The words of a variable's name are joined by dots too. Asks for every key.
+     * Flattens the section to text values and marks all its keys as known. Nested keys are joined
+     * by dots and list items by commas, and keys without a value are omitted. The words of a
+     * variable's name are also joined by dots.
      */
     PluginSection flattened() throws ConfigException {
         Map<String, String> flat = new LinkedHashMap<>();
@@ -218,7 +220,7 @@ final class Section {
                                 + leaf.line()
                                 + ": '"
                                 + path(leaf.key())
-                                + "' stands above already, in another form");
+                                + "' is already set above, in another notation");
             }
         }
         flat.keySet().removeIf(key -> Environment.spelling(key, overriding.keySet()) != null);
@@ -247,14 +249,16 @@ final class Section {
         return leaves;
     }
 
-    /** Refuses other keys than these, before a missing one is. */
+    /** Rejects all keys except these, so that an unknown key is reported before a missing one. */
     void only(String... keys) throws ConfigException {
         known.addAll(List.of(keys));
         done();
     }
 
     /**
-     * @throws ConfigException a key that nobody asked for
+     * Checks that the section has no unknown keys.
+     *
+     * @throws ConfigException if it contains a key that was never requested
      */
     void done() throws ConfigException {
         for (String key : node.entries().keySet()) {
@@ -279,7 +283,9 @@ final class Section {
         return node.entries().get(spelt(key));
     }
 
-    /** The key as a variable has spelt it; itself if none has set it. */
+    /**
+     * Returns the key as an environment variable spelled it, or unchanged if no variable set it.
+     */
     private String spelt(String key) {
         String set = Environment.spelling(key, node.variables().keySet());
         return set == null ? key : set;

@@ -20,7 +20,8 @@ import java.util.Map;
 /**
  * The users and rules of conf/users.yaml, with the references to secrets resolved.
  *
- * @param rules their ids are made from what they say, so that a second import finds them
+ * @param rules the rules, whose ids are derived from their content so that a repeated import
+ *     recognizes them
  */
 public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
     public UsersFile {
@@ -29,11 +30,12 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
     }
 
     /**
-     * A user.
+     * A user defined in the file.
      *
-     * @param password null if {@code credential} is given
-     * @param credential as an authenticator encoded it, or null
-     * @param signingSecret for protocols that sign requests, or null; a user may have it alone
+     * @param password the password, or null if the user has a credential or only a signing secret
+     * @param credential a credential as encoded by an authenticator, or null
+     * @param signingSecret the secret for protocols that sign requests, or null; it may be the
+     *     user's only secret
      */
     public record NewUser(
             TenantId tenant,

@@ -15,25 +15,25 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** YAML as a tree that knows its lines. */
+/** A YAML tree whose nodes have line numbers. */
 sealed interface Yaml {
-    /** Where it begins, from 1. */
+    /** The line on which the node begins, starting at 1. */
     int line();
 
     /** A key without a value, or with {@code null}. */
     record Absent(int line) implements Yaml {}
 
-    /** A value. */
+    /** A single value. */
     record Scalar(int line, String text) implements Yaml {}
 
     /** A list. */
     record Sequence(int line, List<Yaml> items) implements Yaml {}
 
     /**
-     * A section.
+     * A section of keys and values.
      *
-     * @param lines those of the keys
-     * @param variables the environment variable that set a key, for those that one has set
+     * @param lines the line number of each key
+     * @param variables for keys set from the environment, the name of the variable
      */
     record Mapping(
             int line,
@@ -46,7 +46,7 @@ sealed interface Yaml {
         }
     }
 
-    /** The value of an environment variable, which is not blank. */
+    /** Parses the value of an environment variable, which must not be blank. */
     static Yaml parseValue(String variable, String text) throws ConfigException {
         try (YAMLParser parser = new YAMLFactory().createParser(text)) {
             parser.nextToken();
@@ -62,7 +62,7 @@ sealed interface Yaml {
         }
     }
 
-    /** The whole text, which is one document; an empty one is an empty section. */
+    /** Parses a file that holds one YAML document. An empty file yields an empty section. */
     static Mapping parse(String file, String text) throws ConfigException {
         try (YAMLParser parser = new YAMLFactory().createParser(text)) {
             Mapping root = null;
@@ -80,8 +80,8 @@ sealed interface Yaml {
                             file
                                     + " line "
                                     + line
-                                    + ": a second document begins here, after '---'; the file holds"
-                                    + " one: take that line out");
+                                    + ": a second document begins here, after '---', but only one"
+                                    + " is allowed: remove the '---' line");
                 }
                 root = mapping;
             }
@@ -94,14 +94,14 @@ sealed interface Yaml {
     }
 
     /**
-     * The parser quotes whole lines below what it says, and its location is not that of the fault,
-     * which its text names last.
+     * Converts a parser exception to a short message. The parser's message quotes whole lines, and
+     * its location is not that of the error, so the last position in its text is used.
      */
     private static ConfigException malformed(String file, JsonProcessingException e) {
         String message = e.getOriginalMessage();
         int place = message.lastIndexOf("\n in '");
         if (place < 0) {
-            return new ConfigException(file + " is no YAML: " + message);
+            return new ConfigException(file + " is not valid YAML: " + message);
         }
         String line = message.substring(place).replaceAll("(?s).*?, line ([0-9]+),.*", "$1");
         int context = message.lastIndexOf("^\n", place);
@@ -123,8 +123,8 @@ sealed interface Yaml {
                             + line
                             + ": '*"
                             + parser.getText()
-                            + "' stands for text elsewhere, which is not supported: write it out,"
-                            + " or put it in quotes if it is meant as it stands");
+                            + "' is a YAML alias, which is not supported: write out the value, or"
+                            + " put it in quotes if it is literal text");
         }
         return switch (parser.currentToken()) {
             case START_OBJECT -> mapping(file, parser, line);
@@ -156,16 +156,16 @@ sealed interface Yaml {
                                 + keyLine
                                 + ": '"
                                 + key
-                                + "' stands on line "
+                                + "' is already set on line "
                                 + earlier
-                                + " already");
+                                + "; remove one of them");
             }
             entries.put(key, node(file, parser));
         }
         return new Mapping(line, entries, lines);
     }
 
-    /** The text of a scalar, empty for an absent one; null for what is none. */
+    /** Returns a scalar's text, "" for an absent value, or null for a list or a section. */
     default @Nullable String text() {
         return switch (this) {
             case Absent absent -> "";

@@ -1,15 +1,16 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What mortise.yaml, users.yaml and the environment say.
+ * Parses and validates mortise.yaml, users.yaml and the settings in environment variables.
  *
  * <p>Imports {@code runtime}, {@code topic}.
  *
  * <ul>
- *   <li>Every mistake is refused with its file, its line and the nearest name ({@code
+ *   <li>Every error is reported with its file, its line and the closest valid name ({@code
  *       BrokerConfigTest}).
- *   <li>A variable wins over the file, and its mistakes name it ({@code EnvironmentTest}).
- *   <li>Durations, sizes and paths are read in one way everywhere ({@code QuantityTest}, {@code
+ *   <li>A variable overrides the file, and errors in it name the variable ({@code
+ *       EnvironmentTest}).
+ *   <li>Durations, sizes and paths are parsed the same way everywhere ({@code QuantityTest}, {@code
  *       ConfigDirectoryTest}).
  * </ul>
  */

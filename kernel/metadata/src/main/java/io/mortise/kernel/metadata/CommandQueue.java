@@ -21,8 +21,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * Commands that wait to be decided, and the one entry that is under way. Waiting commands are
- * decided together, each against what the ones before it will have done.
+ * Queues metadata commands and keeps at most one proposed entry in flight. Waiting commands are
+ * decided as a batch, each against the image that results from the commands before it.
  */
 final class CommandQueue {
     private static final Logger LOG = LoggerFactory.getLogger(CommandQueue.class);
@@ -54,8 +54,10 @@ final class CommandQueue {
     private volatile boolean away;
 
     /**
-     * @param image as of now
-     * @param proposer begins the names of proposals; unlike that of any other node or run
+     * Creates an empty queue.
+     *
+     * @param image supplies the current image
+     * @param proposer the prefix of proposal ids, which must be unique among all nodes and runs
      */
     CommandQueue(
             MetadataLog log, Scheduler scheduler, Supplier<MetadataImage> image, String proposer) {
@@ -71,10 +73,10 @@ final class CommandQueue {
         lock.lock();
         try {
             if (closed) {
-                return refused(Reason.SHUTTING_DOWN, "the broker stops");
+                return refused(Reason.SHUTTING_DOWN, "the broker is shutting down");
             }
             if (waiting.size() >= MAX_WAITING) {
-                return refused(Reason.BUSY, MAX_WAITING + " metadata commands wait already");
+                return refused(Reason.BUSY, MAX_WAITING + " metadata commands are already waiting");
             }
             waiting.add(command);
             wake();
@@ -89,9 +91,10 @@ final class CommandQueue {
     }
 
     /**
-     * An entry was applied here, whoever proposed it.
+     * Called when this node has applied an entry, regardless of which node proposed it.
      *
-     * @param stale it came too late and changed nothing, so it has to be decided again
+     * @param stale true if the entry was based on an outdated image and changed nothing, so its
+     *     commands must be decided again
      */
     void applied(String proposal, boolean stale) {
         Batch batch = takeInFlight(proposal);
@@ -105,7 +108,7 @@ final class CommandQueue {
         }
     }
 
-    /** How many commands are not decided yet. */
+    /** Returns the number of commands that have not been decided yet. */
     int waiting() {
         lock.lock();
         try {
@@ -115,12 +118,12 @@ final class CommandQueue {
         }
     }
 
-    /** Whether the last proposal did not fail. */
+    /** Returns false if the last proposal failed. */
     boolean available() {
         return !away;
     }
 
-    /** Refuses what waits and what comes. */
+    /** Fails the waiting commands and rejects new ones. */
     void close() {
         List<Command<?>> left;
         lock.lock();
@@ -131,7 +134,8 @@ final class CommandQueue {
         } finally {
             lock.unlock();
         }
-        RefusedException stopping = new RefusedException(Reason.SHUTTING_DOWN, "the broker stops");
+        RefusedException stopping =
+                new RefusedException(Reason.SHUTTING_DOWN, "the broker is shutting down");
         left.forEach(command -> command.outcome.completeExceptionally(stopping));
     }
 
@@ -157,7 +161,8 @@ final class CommandQueue {
         try {
             propose(batch);
         } catch (RuntimeException e) {
-            LOG.error("A carrier of metadata failed.", e);
+            LOG.error(
+                    "Could not propose an entry to the metadata log; its commands are refused.", e);
             proposed(batch, e);
         }
     }
@@ -169,7 +174,7 @@ final class CommandQueue {
     }
 
     /**
-     * Committed entries are finished by {@link #applied}, perhaps already, perhaps a little later.
+     * Handles a failed proposal. {@link #applied} completes committed entries, earlier or later.
      */
     private void proposed(Batch batch, @Nullable Throwable failure) {
         if (failure != null && takeInFlight(batch.proposal) != null) {
@@ -179,13 +184,13 @@ final class CommandQueue {
         }
     }
 
-    /** Says it once, not for each command. */
+    /** Marks metadata as unavailable and logs that once per outage. */
     private void went(RefusedException why) {
         if (!away) {
             away = true;
             LOG.warn(
-                    "Metadata is away: topics, users and rules cannot be changed until it is back;"
-                            + " what exists is served on. {}",
+                    "Metadata is unavailable: topics, users and rules cannot be changed until it"
+                            + " recovers, but existing ones are still served. Cause: {}",
                     why.getMessage());
         }
     }
@@ -193,7 +198,7 @@ final class CommandQueue {
     private void cameBack() {
         if (away) {
             away = false;
-            LOG.info("Metadata is back.");
+            LOG.info("Metadata is available again.");
         }
     }
 
@@ -208,7 +213,7 @@ final class CommandQueue {
                         Reason.METADATA_UNAVAILABLE, "metadata: " + failure.getMessage());
     }
 
-    /** Decides waiting commands one after the other, until the entry is large enough. */
+    /** Decides waiting commands in order, until none is left or the entry is full. */
     private Batch decide() {
         MetadataImage base = image.get();
         MetadataImage speculative = base;
@@ -270,7 +275,7 @@ final class CommandQueue {
         }
     }
 
-    /** Tells the commands of a batch how they ended and begins the next one. */
+    /** Completes or fails the commands of a batch, and starts the next batch. */
     private void finish(Batch batch, @Nullable RefusedException failure) {
         for (Decided<?> decided : batch.decided) {
             if (failure == null) {
@@ -301,7 +306,7 @@ final class CommandQueue {
         }
     }
 
-    /** Fails what is under way, because nobody can know any more whether it was applied. */
+    /** Fails the batch in flight, because it is no longer possible to know if it was applied. */
     void giveUp(String why) {
         Batch batch = inFlightNow();
         if (batch != null && takeInFlight(batch.proposal) != null) {

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A connector as it was asked for.
+ * The stored configuration of a connector.
  *
- * @param plugin id of the plugin that makes its tasks
- * @param topics that it carries
- * @param settings the plugin's; may hold secrets
- * @param paused kept, but not running
+ * @param plugin the id of the plugin that creates its tasks
+ * @param topics the topics that it transfers
+ * @param settings the plugin-specific settings, which may contain secrets
+ * @param paused true if the connector is defined but does not run
  */
 public record ConnectorDefinition(
         String name,

@@ -16,20 +16,20 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A file of checked frames. Not safe for several threads.
+ * A file of checksummed frames, used for the metadata log and snapshots. Not thread-safe.
  *
  * <pre>
  * header   magic 8 | version 4 | first index 8 | CRC-32C of these 4
  * frame    magic 4 | length 4 | index 8 | CRC-32C of index and payload 4 | payload
  * </pre>
  *
- * Every frame is forced before the next is written, so only the last one can be torn: a bad frame
- * with a good one behind it is corruption and refused, never cut.
+ * In a log, every frame is forced before the next is written, so only the last one can be torn. An
+ * invalid frame that is followed by a valid one is corruption: the file is rejected, not truncated.
  */
 final class FrameFile implements AutoCloseable {
     static final int VERSION = 1;
 
-    /** What the name of a file ends with until it is whole. */
+    /** The suffix of a file's name until the file is complete. */
     static final String TEMPORARY = ".tmp";
 
     private static final int HEADER_BYTES = 24;
@@ -53,7 +53,7 @@ final class FrameFile implements AutoCloseable {
         this.durableNext = firstIndex;
     }
 
-    /** A new file with its header, not yet forced. */
+    /** Creates a file and writes its header, without forcing it to disk. */
     static FrameFile create(FileLayer files, String path, long magic, long firstIndex)
             throws IOException {
         StorageFile file = files.open(path, OpenMode.CREATE_NEW);
@@ -64,7 +64,7 @@ final class FrameFile implements AutoCloseable {
         return new FrameFile(file, firstIndex);
     }
 
-    /** Writes a file beside its place and renames it: a file of a final name is always whole. */
+    /** Writes a file atomically: under a temporary name, which is renamed after a force. */
     static FrameFile writeWhole(
             FileLayer files,
             String directory,
@@ -91,7 +91,10 @@ final class FrameFile implements AutoCloseable {
     }
 
     /**
-     * @throws MetadataFormatException the header is not ours, damaged, or of a newer version
+     * Opens an existing file and validates its header.
+     *
+     * @throws MetadataFormatException if the header has the wrong magic number, is corrupt, or has
+     *     a newer version
      */
     static FrameFile open(FileLayer files, String path, long magic) throws IOException {
         StorageFile file = files.open(path, OpenMode.WRITE);
@@ -106,7 +109,8 @@ final class FrameFile implements AutoCloseable {
     private static long checkHeader(StorageFile file, long magic) throws IOException {
         ByteBuffer header = read(file, 0, HEADER_BYTES);
         if (header == null || header.getLong(0) != magic) {
-            throw new MetadataFormatException(file.path() + ": is no metadata file of this kind");
+            throw new MetadataFormatException(
+                    file.path() + ": is not a metadata file of the expected type");
         }
         int version = header.getInt(8);
         if (version > VERSION) {
@@ -128,7 +132,7 @@ final class FrameFile implements AutoCloseable {
         return firstIndex;
     }
 
-    /** Index of the frame that is appended next. */
+    /** Returns the index of the next frame to be appended. */
     long nextIndex() {
         return nextIndex;
     }
@@ -137,7 +141,7 @@ final class FrameFile implements AutoCloseable {
         return end;
     }
 
-    /** Whether {@link #readAll} met a torn last frame. */
+    /** Returns true if {@link #readAll} found a torn last frame. */
     boolean torn() {
         return torn;
     }
@@ -157,7 +161,7 @@ final class FrameFile implements AutoCloseable {
         durableNext = nextIndex;
     }
 
-    /** Forgets every frame that is not known to be durable. */
+    /** Truncates the file to the frames that are known to be durable. */
     void cutToDurable() throws IOException {
         file.truncate(durableEnd);
         file.force();
@@ -166,7 +170,7 @@ final class FrameFile implements AutoCloseable {
         torn = false;
     }
 
-    /** Reads every frame from the first; the next append goes behind the last good one. */
+    /** Reads all frames, and positions the next append after the last valid one. */
     List<byte[]> readAll() throws IOException {
         List<byte[]> frames = new ArrayList<>();
         long size = file.size();
@@ -187,9 +191,9 @@ final class FrameFile implements AutoCloseable {
     }
 
     /**
-     * Makes durable what {@link #readAll} found: if a force failed before the process died, the
-     * operating system may still show frames that it counts as written and has not, so that a force
-     * alone would not bring them to the device.
+     * Rewrites and forces the frames that {@link #readAll} found. If a force failed before the
+     * process died, the page cache may hold frames that are marked clean but are not on the device,
+     * so a force alone would not make them durable.
      */
     void harden() throws IOException {
         for (long position = HEADER_BYTES; position < end; position += HARDEN_BYTES) {
@@ -215,7 +219,7 @@ final class FrameFile implements AutoCloseable {
                                 + end
                                 + ", entry "
                                 + nextIndex
-                                + ", with good entries from byte "
+                                + ", followed by valid entries from byte "
                                 + position
                                 + "; restore it from a copy");
             }
@@ -240,7 +244,7 @@ final class FrameFile implements AutoCloseable {
         return bytes;
     }
 
-    /** The bytes, or null if the file ends before. */
+    /** Reads {@code length} bytes, or returns null if the file ends first. */
     private static @Nullable ByteBuffer read(StorageFile file, long position, int length)
             throws IOException {
         ByteBuffer target = ByteBuffer.allocate(length);

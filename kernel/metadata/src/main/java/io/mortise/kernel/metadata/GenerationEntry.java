@@ -3,11 +3,11 @@
 package io.mortise.kernel.metadata;
 
 /**
- * A storage engine that a topic has, or once had.
+ * A period in which a topic uses, or used, one storage engine.
  *
- * @param number from 0, one more with each change
- * @param engine its name
- * @param partitions that the topic had when it was chosen: those that came later begin with it, or
- *     with a later one
+ * @param number starts at 0 and increases with each change of engine
+ * @param engine the engine's name
+ * @param partitions the topic's partition count when the engine was chosen; partitions added
+ *     afterwards start with this generation or a later one
  */
 public record GenerationEntry(int number, String engine, int partitions) {}

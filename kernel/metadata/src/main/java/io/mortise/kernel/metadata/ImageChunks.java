@@ -10,11 +10,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
-/** Images outside of a running broker: as a backup holds them. */
+/** Converts metadata images to and from the snapshot chunks that a backup stores. */
 public final class ImageChunks {
     private ImageChunks() {}
 
-    /** The image as a snapshot, with none of its topics but {@code kept}. */
+    /** Returns a snapshot of the image that contains only the topics in {@code kept}. */
     public static List<byte[]> of(MetadataImage image, Set<TopicId> kept) {
         List<MetadataRecord> others =
                 image.topics().values().stream()
@@ -26,18 +26,18 @@ public final class ImageChunks {
     }
 
     /**
-     * The image that the chunks make.
+     * Restores an image from snapshot chunks.
      *
-     * @throws MetadataFormatException newer or damaged
+     * @throws MetadataFormatException if the chunks are corrupt or in a newer format
      */
     public static MetadataImage read(List<byte[]> chunks) throws MetadataFormatException {
         return SnapshotCodec.read(chunks);
     }
 
     /**
-     * Makes the files of a local carrier that begins with this image; durable when this returns.
+     * Durably creates the files of a local metadata log whose initial state is the given snapshot.
      *
-     * @param directory of the carrier, made if absent
+     * @param directory the log's directory, which is created if it is missing
      */
     public static void found(FileLayer files, String directory, List<byte[]> chunks)
             throws IOException {

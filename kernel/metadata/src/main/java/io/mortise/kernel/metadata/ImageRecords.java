@@ -29,14 +29,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Turns an image back into records: all of them for a snapshot, or those that lead from one image
- * to another, so that listeners hear the same records whether a node replayed entries or was handed
- * a snapshot.
+ * Converts an image back into records: all of them for a snapshot, or the difference between two
+ * images. Listeners thus receive records both when a node replays entries and when it installs a
+ * snapshot.
  */
 final class ImageRecords {
     private ImageRecords() {}
 
-    /** Records that lead from {@code before} to {@code after}. */
+    /** Returns the records that transform {@code before} into {@code after}. */
     static List<MetadataRecord> between(MetadataImage before, MetadataImage after) {
         List<MetadataRecord> records = new ArrayList<>();
         if (!before.clusterId().equals(after.clusterId())) {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Names of the local carrier's files: {@code log-INDEX} and {@code snapshot-INDEX}, twenty digits
- * each.
+ * The files of the local metadata log: {@code log-INDEX} and {@code snapshot-INDEX}, where the
+ * index has twenty digits.
  */
 final class LocalFiles {
     /** "MRTSMLOG". */
@@ -30,7 +30,9 @@ final class LocalFiles {
     }
 
     /**
-     * @param nextIndex of the first entry that the snapshot does not hold
+     * Returns the file name of a snapshot.
+     *
+     * @param nextIndex the index of the first entry that the snapshot does not include
      */
     static String snapshotName(long nextIndex) {
         return SNAPSHOT + String.format(Locale.ROOT, "%020d", nextIndex);

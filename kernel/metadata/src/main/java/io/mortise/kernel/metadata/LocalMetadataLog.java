@@ -17,11 +17,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The carrier of a single node: one append-only file, forced before an entry is told. It has no
- * thread: an entry is written and told by the one who proposes it, one at a time.
+ * The metadata log of a single node: an append-only file that is forced before an entry is applied.
+ * It has no thread of its own: the proposing thread writes and applies each entry under a lock.
  *
- * <p>After a failed write or force the file's end is unknown, so the next proposal first cuts the
- * file back to what is known to be durable; while that fails, proposals fail with
+ * <p>After a failed write or force the end of the file is unknown, so the next proposal first
+ * truncates the file to its durable length. While that fails, proposals fail with
  * METADATA_UNAVAILABLE.
  */
 public final class LocalMetadataLog implements MetadataLog {
@@ -37,10 +37,11 @@ public final class LocalMetadataLog implements MetadataLog {
     private long dueBytes;
 
     /**
-     * @param directory below the layer's root, made if absent
-     * @param snapshotBytes about how long the log may grow before a snapshot replaces it, or as
-     *     long as the last snapshot if that was longer, so that snapshots cost no more than the log
-     *     itself
+     * Creates the log without opening it.
+     *
+     * @param directory relative to the layer's root, and created if it is missing
+     * @param snapshotBytes the log size at which a snapshot replaces the log; the size of the last
+     *     snapshot applies if it is larger, so that snapshots cost no more than the log itself
      */
     public LocalMetadataLog(FileLayer files, String directory, long snapshotBytes) {
         this.files = files;
@@ -101,7 +102,8 @@ public final class LocalMetadataLog implements MetadataLog {
             snapshot();
         } catch (IOException e) {
             LOG.warn(
-                    "No snapshot of the metadata could be written; the log grows on: {}",
+                    "Could not write a metadata snapshot; the metadata log keeps growing until one"
+                            + " succeeds: {}",
                     e.toString());
         }
     }
@@ -120,7 +122,7 @@ public final class LocalMetadataLog implements MetadataLog {
                 suspect = false;
             }
             long next = old.nextIndex();
-            // The log first: entries must never go to a log that a snapshot has made obsolete.
+            // Switch logs first: entries must never go to a log that a snapshot has made obsolete.
             active = LocalFiles.createLog(files, directory, next);
             old.close();
             List<byte[]> state = told.snapshot();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 
-/** Finds the newest snapshot, replays what follows it, cuts a torn tail. */
+/** Restores the newest snapshot, replays the entries after it, and truncates a torn tail. */
 final class LocalRecovery {
     private final FileLayer files;
     private final String directory;
@@ -20,7 +20,9 @@ final class LocalRecovery {
     }
 
     /**
-     * @return the log to append to
+     * Recovers the state into {@code machine}.
+     *
+     * @return the log file to append to
      */
     FrameFile recover(MetadataLog.StateMachine machine) throws IOException {
         long first = restore(machine);
@@ -41,13 +43,15 @@ final class LocalRecovery {
         if (active == null) {
             active = LocalFiles.createLog(files, directory, next);
         }
-        files.forceDirectory(directory); // a process that died may not have
+        files.forceDirectory(directory); // A crashed process may not have forced it.
         LocalFiles.deleteBelow(files, directory, first);
         return active;
     }
 
     /**
-     * @return index of the first entry to replay
+     * Restores the newest snapshot, if there is one.
+     *
+     * @return the index of the first entry to replay
      */
     private long restore(MetadataLog.StateMachine machine) throws IOException {
         String newest = newestSnapshot();

@@ -26,33 +26,33 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.random.RandomGenerator;
 
 /**
- * This node's view of the metadata and the way to change it.
+ * This node's view of the metadata, and the entry point for changing it.
  *
- * <p>A command is a {@link Decision}: a pure function from image to records. An entry names the
- * version that it was decided against, and every node applies it only if its image still has that
- * version, so two nodes may propose at once: one of them decides again. Reads never wait for any of
- * this.
+ * <p>A command is a {@link Decision}: a pure function from an image to records. Each entry names
+ * the image version against which it was decided, and a node applies it only if its image still has
+ * that version. If two nodes propose concurrently, one of them therefore decides again. Reads never
+ * block.
  */
 public final class Metadata implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Metadata.class);
     private static final int PRODUCER_ID_BLOCK = 1_000;
 
-    /**
-     * Decides what a command changes. Pure: may be called several times, against different images.
-     */
+    /** Computes a command's changes. It must be pure, as it may be retried with a newer image. */
     @FunctionalInterface
     public interface Decision<T> {
         /**
-         * @throws RefusedException nothing is changed and the command fails with it
+         * Returns the changes for the given image.
+         *
+         * @throws RefusedException to fail the command without changing anything
          */
         Change<T> decide(MetadataImage image);
     }
 
     /**
-     * What a command does.
+     * The outcome of a decision.
      *
-     * @param records empty: nothing is to be done
-     * @param result what the command completes with
+     * @param records the records to commit; empty if nothing changes
+     * @param result the value with which the command completes
      */
     public record Change<T>(List<MetadataRecord> records, T result) {
         public Change {
@@ -60,7 +60,7 @@ public final class Metadata implements AutoCloseable {
         }
     }
 
-    /** Hears of what was committed, on the metadata thread, one call at a time; must not block. */
+    /** Receives committed changes on the metadata thread, one call at a time. Must not block. */
     @FunctionalInterface
     public interface Listener {
         void changed(MetadataImage before, MetadataImage after, List<MetadataRecord> records);
@@ -81,9 +81,9 @@ public final class Metadata implements AutoCloseable {
     }
 
     /**
-     * Restores the image from {@code log}; may block.
+     * Restores the image from {@code log}. May block.
      *
-     * @param log closed with this
+     * @param log the metadata log, which is closed when the returned object is closed
      */
     public static Metadata open(MetadataLog log, Scheduler scheduler, RandomGenerator random)
             throws IOException {
@@ -97,24 +97,25 @@ public final class Metadata implements AutoCloseable {
         return metadata;
     }
 
-    /** The image as of now. Any thread, without waiting. */
+    /** Returns the current image. Thread-safe and non-blocking. */
     public MetadataImage image() {
         return image;
     }
 
     /**
-     * Runs a command. Any thread; returns at once.
+     * Submits a command. Thread-safe and non-blocking.
      *
-     * @return completes on the metadata thread, after the change was applied here and listeners
-     *     were told; fails with a {@link RefusedException}, METADATA_UNAVAILABLE meaning that it is
-     *     unknown whether the change will happen
+     * @return a stage that completes on the metadata thread after this node has applied the change
+     *     and notified the listeners, or fails with a {@link RefusedException}; after
+     *     METADATA_UNAVAILABLE it is unknown whether the change will take effect
      */
     public <T> CompletionStage<T> change(Decision<T> decision) {
         String fault = broken;
         return fault == null
                 ? commands.submit(now -> withinLimits(now, decision.decide(now)))
                 : CommandQueue.refused(
-                        Reason.METADATA_UNAVAILABLE, "metadata cannot be applied here: " + fault);
+                        Reason.METADATA_UNAVAILABLE,
+                        "metadata cannot be applied on this node: " + fault);
     }
 
     /** Applies limits to the commands that are decided from now on. */
@@ -130,7 +131,7 @@ public final class Metadata implements AutoCloseable {
         return change;
     }
 
-    /** Names the cluster if it has no name yet; completes with the name that it has. */
+    /** Sets the cluster id if there is none yet, and completes with the id in effect. */
     public CompletionStage<String> nameCluster(String clusterId) {
         return change(
                 now ->
@@ -139,7 +140,7 @@ public final class Metadata implements AutoCloseable {
                                 : new Change<>(List.of(), now.clusterId()));
     }
 
-    /** Producer ids that no one else will ever get. */
+    /** Allocates a block of producer ids that will never be allocated again. */
     public CompletionStage<ProducerIdBlock> allocateProducerIds() {
         return change(
                 now -> {
@@ -150,7 +151,7 @@ public final class Metadata implements AutoCloseable {
                 });
     }
 
-    /** Begins a new leadership of a partition under the next epoch; completes with that epoch. */
+    /** Increments a partition's leader epoch, and completes with the new epoch. */
     public CompletionStage<Integer> nextLeaderEpoch(TopicId topicId, int partition) {
         return change(
                 now -> {
@@ -173,7 +174,7 @@ public final class Metadata implements AutoCloseable {
                 });
     }
 
-    /** Tells {@code listener} the records that make the present image, then all that follow. */
+    /** Passes {@code listener} the records of the current image, and then all later changes. */
     public Registration onChange(Listener listener) {
         applying.lock();
         try {
@@ -190,13 +191,13 @@ public final class Metadata implements AutoCloseable {
         return () -> listeners.remove(listener);
     }
 
-    /** Who keeps the metadata, as the node of that id, which is this one, knows it. Any thread. */
+    /** Returns the metadata quorum as seen by this node, whose id is given. Thread-safe. */
     public MetadataQuorum quorum(int nodeId) {
         MetadataQuorum group = log.quorum();
         return group == null ? MetadataQuorum.alone(nodeId, image.version()) : group;
     }
 
-    /** Shows how the metadata is; until {@code metrics} are closed. */
+    /** Registers the metadata gauges, which remain until {@code metrics} is closed. */
     public void meter(Metrics metrics) {
         metrics.gauge("mortise_metadata_version", "Entries applied", () -> image.version());
         metrics.gauge("mortise_metadata_topics", "Topics", () -> image.topics().size());
@@ -215,12 +216,12 @@ public final class Metadata implements AutoCloseable {
         log.snapshot();
     }
 
-    /** The present image as a snapshot: what a new group of nodes begins with. */
+    /** Returns a snapshot of the current image, with which a new group of nodes can be seeded. */
     public List<byte[]> snapshotChunks() {
         return SnapshotCodec.write(image);
     }
 
-    // ---- applying
+    // ---- Applying committed entries
 
     private final class Machine implements MetadataLog.StateMachine {
         @Override
@@ -228,7 +229,9 @@ public final class Metadata implements AutoCloseable {
             try {
                 MetadataImage restored = SnapshotCodec.read(snapshot);
                 publish(restored, ImageRecords.between(image, restored));
-                commands.giveUp("a snapshot took the place of the entries under way");
+                commands.giveUp(
+                        "a snapshot replaced the entries in flight, so the outcome of the change is"
+                                + " unknown");
             } catch (MetadataFormatException | RuntimeException e) {
                 fail(e);
             }
@@ -287,17 +290,23 @@ public final class Metadata implements AutoCloseable {
         try {
             listener.changed(before, after, records);
         } catch (RuntimeException e) {
-            LOG.error("A listener of metadata failed at version {}.", after.version(), e);
+            LOG.error(
+                    "A metadata listener failed at version {} and may have missed the change.",
+                    after.version(),
+                    e);
         }
     }
 
     /**
-     * What cannot be applied here must not be skipped: this node stays as it was and refuses
-     * changes.
+     * Freezes the image and refuses changes: an entry that cannot be applied must not be skipped.
      */
     private void fail(Exception cause) {
         broken = String.valueOf(cause.getMessage());
-        LOG.error("Metadata cannot be applied; this node keeps what it knew. {}", broken, cause);
+        LOG.error(
+                "Metadata cannot be applied; this node keeps its last state and refuses metadata"
+                        + " changes. Cause: {}",
+                broken,
+                cause);
         commands.giveUp(String.valueOf(broken));
     }
 

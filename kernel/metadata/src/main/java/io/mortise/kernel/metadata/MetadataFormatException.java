@@ -5,8 +5,8 @@ package io.mortise.kernel.metadata;
 import java.io.IOException;
 
 /**
- * Metadata that this version cannot read: corrupt, or written by a newer one. The message says
- * which, and where.
+ * Thrown for metadata that is corrupt or was written by a newer version. The message gives the
+ * cause and the location.
  */
 public final class MetadataFormatException extends IOException {
     private static final long serialVersionUID = 1L;

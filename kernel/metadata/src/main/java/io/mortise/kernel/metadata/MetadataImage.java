@@ -10,12 +10,12 @@ import io.mortise.spi.security.UserStore.StoredUser;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is committed, as of one entry. Immutable, so any thread reads it without a lock.
+ * The committed metadata as of one entry. Immutable, so any thread can read it without a lock.
  *
- * @param version counts the entries that changed it; decisions are made against a version and
- *     refused if it moved
- * @param clusterId empty before the first entry
- * @param nextProducerId the first id that no block has
+ * @param version the number of entries applied; an entry that was decided against another version
+ *     is not applied
+ * @param clusterId the cluster id, or empty before the first entry
+ * @param nextProducerId the first producer id that has not been allocated
  */
 public record MetadataImage(
         long version,
@@ -28,7 +28,7 @@ public record MetadataImage(
         PersistentMap<String, ConnectorDefinition> connectors,
         PersistentMap<DefinitionKey, String> definitions,
         long nextProducerId) {
-    /** Before the first entry. */
+    /** The image before the first entry. */
     public static final MetadataImage EMPTY =
             new MetadataImage(
                     0,
@@ -42,13 +42,13 @@ public record MetadataImage(
                     PersistentMap.empty(),
                     0);
 
-    /** Names a user. */
+    /** Identifies a user. */
     public record UserKey(TenantId tenant, String name) {}
 
-    /** Names what a plugin keeps. */
+    /** Identifies a definition stored by a plugin. */
     public record DefinitionKey(String plugin, String name) {}
 
-    /** The topic names of a tenant; empty ones if it has no topic. */
+    /** Returns a tenant's index of topic names, which is empty if the tenant has no topics. */
     public TenantTopics names(TenantId tenant) {
         TenantTopics topics = names.find(tenant);
         return topics == null ? TenantTopics.EMPTY : topics;

@@ -11,16 +11,17 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Carries metadata: entries are proposed anywhere, committed once, and told to every node's {@link
- * StateMachine} in one order. What an entry means is not the carrier's business.
+ * The log that stores metadata, also called the carrier. Any node may propose an entry. It is
+ * committed once and applied to every node's {@link StateMachine} in the same order. The log does
+ * not interpret entries.
  */
 public interface MetadataLog extends AutoCloseable {
     /**
-     * Restores {@code machine} from the snapshot and the entries after it, then keeps telling it
-     * what is committed. Called once, before anything else; may block.
+     * Restores {@code machine} from the snapshot and the entries after it, then keeps applying
+     * committed entries to it. Called once, before any other method. May block.
      *
-     * @throws IOException unreadable, corrupt or newer files; the message names file, version found
-     *     and version known
+     * @throws IOException if a file is unreadable, corrupt or in a newer format; the message names
+     *     the file, the version found and the version supported
      */
     void start(StateMachine machine) throws IOException;
 
@@ -28,41 +29,40 @@ public interface MetadataLog extends AutoCloseable {
      * Proposes an entry. May block (a local log writes and forces before it returns), so never call
      * it on an event loop.
      *
-     * @param entry taken
-     * @return completes when committed, or fails with {@link
-     *     io.mortise.spi.Reason#METADATA_UNAVAILABLE}: then it is unknown whether the entry will
-     *     ever be told
+     * @param entry the entry, of which the log takes ownership
+     * @return a stage that completes when the entry is committed, or fails with {@link
+     *     io.mortise.spi.Reason#METADATA_UNAVAILABLE}, in which case the entry may or may not be
+     *     applied later
      */
     CompletionStage<Void> propose(byte[] entry);
 
     /**
-     * Writes a snapshot now and drops the entries that it covers; may block. Carriers also do so by
-     * themselves.
+     * Writes a snapshot and drops the entries that it covers. May block. Implementations also take
+     * snapshots automatically.
      */
     void snapshot() throws IOException;
 
-    /** The group that carries the log, as this node knows it; null if there is none. Any thread. */
+    /** Returns this node's view of the replication group, or null if there is none. Thread-safe. */
     default @Nullable MetadataQuorum quorum() {
         return null;
     }
 
-    /** Stops telling; what was committed stays. */
+    /** Stops applying entries. Committed entries remain stored. */
     @Override
     void close() throws IOException;
 
-    /** What is told. Calls come one at a time, from whichever thread the carrier has. */
+    /** Receives committed entries. Calls come one at a time, on a thread that the log chooses. */
     interface StateMachine {
-        /** Replaces the state by what {@link #snapshot} returned, here or on another node. */
+        /** Replaces the state with a result of {@link #snapshot} from this or another node. */
         void restore(List<byte[]> snapshot);
 
-        /** A committed entry. */
+        /** Applies a committed entry. */
         void apply(byte[] entry);
 
         /**
-         * The state after everything applied so far, in chunks of any number and size.
+         * Returns the state after all applied entries, in chunks of any number and size.
          *
-         * @throws IOException something that was told could not be applied, so there is no such
-         *     state
+         * @throws IOException if an entry could not be applied, so that the state is incomplete
          */
         List<byte[]> snapshot() throws IOException;
     }

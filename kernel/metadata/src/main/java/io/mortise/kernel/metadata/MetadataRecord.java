@@ -6,15 +6,15 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * What is committed. Each type has a tag and a version in {@link RecordCodec}; a field added later
- * raises the version. Fields are plain values, so that the bytes do not depend on the shape of
- * other classes.
+ * A single change to the metadata. Each type has a tag and a version in {@link RecordCodec}, and
+ * adding a field raises the version. Fields are plain values, so that the encoding does not depend
+ * on the structure of other classes.
  */
 public sealed interface MetadataRecord {
-    /** Says which cluster this is; the first record of all. */
+    /** Sets the cluster id. This is the first record of every cluster. */
     record ClusterNamed(String clusterId) implements MetadataRecord {}
 
-    /** A topic without partitions, which follow in the same entry. */
+    /** Creates a topic. Its partitions follow as separate records in the same entry. */
     record TopicCreated(
             UUID id,
             String tenant,
@@ -30,7 +30,7 @@ public sealed interface MetadataRecord {
 
     record TopicDeleted(UUID id) implements MetadataRecord {}
 
-    /** All configs that the topic itself has from now on. */
+    /** Replaces all configs that are set on the topic itself. */
     record TopicConfigured(UUID id, Map<String, String> configs) implements MetadataRecord {
         public TopicConfigured {
             configs = Map.copyOf(configs);
@@ -38,9 +38,9 @@ public sealed interface MetadataRecord {
     }
 
     /**
-     * The topic's partitions begin another log, on that engine.
+     * Starts a new generation of the topic's logs on the given storage engine.
      *
-     * @param partitions that the topic had then
+     * @param partitions the topic's partition count at that time
      */
     record GenerationPut(UUID topic, int generation, String engine, int partitions)
             implements MetadataRecord {}
@@ -99,11 +99,11 @@ public sealed interface MetadataRecord {
 
     record ConnectorRemoved(String name) implements MetadataRecord {}
 
-    /** What a plugin keeps under a name; means something to it alone. */
+    /** Stores a named definition for a plugin. Only that plugin interprets the text. */
     record DefinitionPut(String plugin, String name, String text) implements MetadataRecord {}
 
     record DefinitionRemoved(String plugin, String name) implements MetadataRecord {}
 
-    /** Producer ids below {@code next} are given away. */
+    /** Marks all producer ids below {@code next} as allocated. */
     record ProducerIdsTaken(long next) implements MetadataRecord {}
 }

@@ -5,9 +5,9 @@ package io.mortise.kernel.metadata;
 /**
  * One row of the partition map.
  *
- * @param leader the node that sequences and keeps
- * @param server the node that clients are told; on one node equal to the leader
- * @param shard fixed at creation: {@link Shards}
- * @param leaderEpoch grows with every new leadership
+ * @param leader the node that sequences and stores the partition's records
+ * @param server the node that is advertised to clients; the leader on a single node
+ * @param shard the shard, which is fixed at creation; see {@link Shards}
+ * @param leaderEpoch increases with every new leadership
  */
 public record PartitionEntry(int partition, int leader, int server, int shard, int leaderEpoch) {}

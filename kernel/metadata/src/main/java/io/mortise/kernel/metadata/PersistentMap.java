@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * An immutable hash trie: {@link #with} and {@link #without} share all but the path to the change,
- * so that a change costs the same among ten topics and a hundred thousand. Look-ups allocate
- * nothing. Iteration has no order.
+ * An immutable hash trie. {@link #with} and {@link #without} copy only the path to the changed
+ * entry, so a change costs about the same for ten entries as for a hundred thousand. Lookups do not
+ * allocate. The iteration order is unspecified.
  */
 public final class PersistentMap<K, V> {
     private static final PersistentMap<?, ?> EMPTY = new PersistentMap<>(null, 0);
@@ -36,8 +36,8 @@ public final class PersistentMap<K, V> {
         this.size = size;
     }
 
-    /** The map without entries. */
-    @SuppressWarnings("unchecked") // holds nothing of any type
+    /** Returns the empty map. */
+    @SuppressWarnings("unchecked") // The empty map holds no keys or values.
     public static <K, V> PersistentMap<K, V> empty() {
         return (PersistentMap<K, V>) EMPTY;
     }
@@ -73,11 +73,12 @@ public final class PersistentMap<K, V> {
                 int at = indexOf(collision, key);
                 yield at < 0 ? null : collision.entries.get(at).value;
             }
-            case Branch<K, V> _ -> throw new IllegalStateException("a branch is no leaf");
+            case Branch<K, V> _ ->
+                    throw new IllegalStateException("expected a leaf node, found a branch");
         };
     }
 
-    /** This map with {@code value} under {@code key}. */
+    /** Returns a copy in which {@code key} maps to {@code value}. */
     public PersistentMap<K, V> with(K key, V value) {
         boolean replaced = find(key) != null;
         Entry<K, V> entry = new Entry<>(spread(key), key, value);
@@ -85,7 +86,7 @@ public final class PersistentMap<K, V> {
         return new PersistentMap<>(changed, replaced ? size : size + 1);
     }
 
-    /** This map without {@code key}. */
+    /** Returns a map without {@code key}. */
     public PersistentMap<K, V> without(K key) {
         if (root == null || find(key) == null) {
             return this;
@@ -95,7 +96,7 @@ public final class PersistentMap<K, V> {
                 : new PersistentMap<>(remove(root, key, spread(key), 0), size - 1);
     }
 
-    /** Hands every entry to {@code consumer}. */
+    /** Passes every entry to {@code consumer}. */
     public void forEach(BiConsumer<? super K, ? super V> consumer) {
         if (root != null) {
             visit(root, consumer);
@@ -166,7 +167,7 @@ public final class PersistentMap<K, V> {
         return new Collision<>(collision.hash, entries);
     }
 
-    /** A branch (or several, one below the other) over two nodes of different hashes. */
+    /** Creates a branch, or a chain of branches, that holds two nodes with different hashes. */
     private static <K, V> Node<K, V> join(
             Node<K, V> old, int oldHash, Entry<K, V> added, int shift) {
         int oldBit = bit(oldHash, shift);
@@ -217,7 +218,7 @@ public final class PersistentMap<K, V> {
     }
 
     @SafeVarargs
-    @SuppressWarnings("varargs") // the array is made here and kept
+    @SuppressWarnings("varargs") // All callers pass a new varargs array.
     private static <K, V> Node<K, V>[] children(Node<K, V>... nodes) {
         return nodes;
     }

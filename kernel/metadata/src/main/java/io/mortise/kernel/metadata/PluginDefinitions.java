@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
-/** The definitions of one plugin. */
+/** Stores the {@code Definitions} of one plugin in the metadata. */
 public final class PluginDefinitions implements Definitions {
     private final Metadata metadata;
     private final String plugin;

@@ -3,28 +3,30 @@
 package io.mortise.kernel.metadata;
 
 /**
- * What the cluster wants of a plugin; without a word here it runs as it came with the broker.
+ * The desired state of a plugin in the cluster. A plugin without an entry runs as shipped with the
+ * broker.
  *
- * @param kind as the descriptor writes it
- * @param version of the bundle; empty for the one that came with the broker, whichever that is
- * @param hash of the bundle's bytes: {@code sha256:} and 64 hexadecimal digits; empty as above
+ * @param kind the kind as written in the descriptor
+ * @param version the bundle's version, or empty for the version shipped with the broker
+ * @param hash the bundle's hash, as {@code sha256:} and 64 hexadecimal digits, or empty for the
+ *     shipped bundle
  */
 public record PluginEntry(String id, String kind, String version, String hash, Wanted wanted) {
-    /** What is to be. */
+    /** The desired state. */
     public enum Wanted {
         ACTIVE,
         /** Installed, but stopped by an operator. */
         STOPPED,
-        /** Not to run though it came with the broker. */
+        /** Uninstalled: the plugin must not run, although it is shipped with the broker. */
         REMOVED
     }
 
-    /** The one that came with the broker. */
+    /** Returns an entry for the bundle that is shipped with the broker. */
     public static PluginEntry shipped(String id, String kind, Wanted wanted) {
         return new PluginEntry(id, kind, "", "", wanted);
     }
 
-    /** Whether it says no more than silence would. */
+    /** Returns true if this entry is equivalent to having no entry. */
     public boolean isDefault() {
         return hash.isEmpty() && wanted == Wanted.ACTIVE;
     }

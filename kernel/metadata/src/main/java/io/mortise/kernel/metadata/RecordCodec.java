@@ -15,9 +15,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Records as JSON: {@code {"type": "topic", "version": 1, "data": {...}}}. Tags and versions stand
- * in one table, never in a class name. Unknown types, unknown fields and newer versions are
- * refused: applying half of a record would let nodes differ.
+ * Encodes records as JSON: {@code {"type": "topic", "version": 1, "data": {...}}}. Tags and
+ * versions are defined in one table and never derived from class names. Unknown types, unknown
+ * fields and newer versions are rejected, because applying part of a record would let nodes
+ * diverge.
  */
 final class RecordCodec {
     private static final ObjectMapper JSON = JsonMapper.builder().build();
@@ -55,10 +56,10 @@ final class RecordCodec {
     private RecordCodec() {}
 
     /**
-     * One commit.
+     * The records that are committed together.
      *
-     * @param base version of the image that the records were decided against
-     * @param proposal names the proposer's attempt
+     * @param base the version of the image against which the records were decided
+     * @param proposal the unique id of the proposal
      */
     record Entry(long base, String proposal, List<MetadataRecord> records) {}
 
@@ -71,7 +72,7 @@ final class RecordCodec {
         try {
             return JSON.writeValueAsBytes(node);
         } catch (IOException e) {
-            throw new IllegalStateException("metadata records are always writable", e);
+            throw new IllegalStateException("cannot serialize a metadata entry", e);
         }
     }
 

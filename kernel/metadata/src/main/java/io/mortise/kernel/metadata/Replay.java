@@ -31,11 +31,14 @@ import io.mortise.spi.security.UserStore.StoredUser;
 import java.util.List;
 import java.util.UUID;
 
-/** The one place that changes state: on leader, followers and start-up alike. Pure. */
+/**
+ * Applies records to an image. These pure functions are the only code that changes metadata, on the
+ * leader, on followers and at startup.
+ */
 final class Replay {
     private Replay() {}
 
-    /** The image after {@code records}; the version is the caller's. */
+    /** Returns the image with {@code records} applied. The caller updates the version. */
     static MetadataImage apply(MetadataImage image, List<MetadataRecord> records) {
         MetadataImage changed = image;
         for (MetadataRecord record : records) {
@@ -45,8 +48,10 @@ final class Replay {
     }
 
     /**
-     * @throws IllegalStateException the record does not fit the image: a bug in the decision that
-     *     made it
+     * Returns the image with one record applied.
+     *
+     * @throws IllegalStateException if the record is inconsistent with the image, which is a bug in
+     *     the decision that produced it
      */
     static MetadataImage apply(MetadataImage image, MetadataRecord record) {
         return switch (record) {
@@ -137,7 +142,9 @@ final class Replay {
         return new GenerationEntry(put.generation(), put.engine(), put.partitions());
     }
 
-    /** Version 1 of the record has other shards for internal topics. */
+    /**
+     * Recomputes the shard of an internal topic's partition, which differs in version 1 records.
+     */
     private static PartitionEntry partition(TopicEntry topic, PartitionPut put) {
         int shard = topic.internal() ? Shards.ofInternal(put.partition()) : put.shard();
         return new PartitionEntry(

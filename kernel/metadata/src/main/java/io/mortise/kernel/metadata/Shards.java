@@ -5,24 +5,24 @@ package io.mortise.kernel.metadata;
 import io.mortise.spi.TopicId;
 
 /**
- * Which shard a partition is in: set when the partition is created, and never changed. State under
- * a key (a session, a queue) is in the shard whose number the key has, with the partition that
- * keeps it.
+ * Assigns partitions to shards. A partition's shard is set at creation and never changes. Keyed
+ * state, such as a session or a queue, belongs to the shard computed from its key, which is also
+ * the shard of the partition that stores it.
  */
 public final class Shards {
-    /** Shards of a cluster. */
+    /** The number of shards in a cluster. */
     public static final int COUNT = 16;
 
     private Shards() {}
 
-    /** The shard of a new partition: those of one topic go to one shard after the other. */
+    /** Returns the shard of a new partition. A topic's partitions are assigned round-robin. */
     public static int of(TopicId topic, boolean internal, int partition) {
         return internal
                 ? ofInternal(partition)
                 : Math.floorMod(topic.uuid().hashCode() + partition, COUNT);
     }
 
-    /** Of a partition of an internal topic. */
+    /** Returns the shard of a partition of an internal topic. */
     static int ofInternal(int partition) {
         return partition % COUNT;
     }

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A snapshot is the records that make the image, in entries of bounded size; each names the image's
- * version.
+ * Encodes an image as the records that recreate it, split into entries of at most 1000 records.
+ * Each entry carries the image's version.
  */
 final class SnapshotCodec {
     private static final int RECORDS_PER_CHUNK = 1_000;

@@ -8,19 +8,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A snapshot in a file of checked frames, the last one empty: without that end mark it is not
- * whole.
- */
+/** Stores a snapshot as checksummed frames. An empty last frame marks the file as complete. */
 public final class SnapshotFile {
     private SnapshotFile() {}
 
     /**
-     * Writes beside {@code path} and renames: a file of the final name is always whole, and durable
-     * when this returns.
+     * Writes a snapshot atomically, by renaming a temporary file. It is durable on return.
      *
-     * @param directory that holds {@code path}
-     * @param index of the first entry that the snapshot does not hold
+     * @param directory the directory that contains {@code path}
+     * @param index the index of the first entry that the snapshot does not include
      */
     public static void write(
             FileLayer files, String directory, String path, long index, List<byte[]> chunks)
@@ -31,7 +27,7 @@ public final class SnapshotFile {
                 .close();
     }
 
-    /** Reads one; the message of a failure names the file. */
+    /** Reads the chunks of a snapshot. The message of an exception names the file. */
     public static List<byte[]> read(FileLayer files, String path) throws IOException {
         try (FrameFile file = FrameFile.open(files, path, LocalFiles.SNAPSHOT_MAGIC)) {
             List<byte[]> frames = file.readAll();

@@ -34,15 +34,15 @@ public final class TenantTopics {
     }
 
     /**
-     * A topic that has this name but for {@code .} in place of {@code _}, the same one included, or
-     * null.
+     * Returns an existing name that equals this one if {@code .} and {@code _} are treated as the
+     * same character, or null. The result may be {@code name} itself.
      */
     public @Nullable String colliding(String name) {
         List<String> similar = byMetricName.find(metricName(name));
         return similar == null ? null : similar.getFirst();
     }
 
-    /** How many exist because someone used them. */
+    /** Returns the number of automatically created topics. */
     public int autoCreated() {
         return autoCreated;
     }

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A topic in the image.
+ * A topic in the metadata image.
  *
- * @param autoCreated because someone used it; counts against the tenant's bound
- * @param configs those set on this topic itself
- * @param generations the storage engines it has had, in order, without a gap; empty for one that
- *     was created before there were any: it has one, of the engine that its configs say
- * @param partitions in order, from 0
+ * @param autoCreated true if it was created on first use, and so counts against the tenant's limit
+ * @param configs the configs that are set on this topic itself
+ * @param generations the storage engines that it has used, in order and without gaps; empty for a
+ *     topic that predates generations, which has a single one on its configured engine
+ * @param partitions the partitions in order, starting at 0
  */
 public record TopicEntry(
         TopicId id,
@@ -41,11 +41,11 @@ public record TopicEntry(
     TopicEntry withGeneration(GenerationEntry generation) {
         if (generation.number() != generations.size()) {
             throw new IllegalStateException(
-                    "generation "
+                    "cannot add generation "
                             + generation.number()
-                            + " of "
+                            + " to topic "
                             + name
-                            + " after "
+                            + "; the next generation must be "
                             + generations.size());
         }
         List<GenerationEntry> changed = new ArrayList<>(generations);
@@ -57,11 +57,11 @@ public record TopicEntry(
     TopicEntry withPartition(PartitionEntry partition) {
         if (partition.partition() > partitions.size()) {
             throw new IllegalStateException(
-                    "partition "
+                    "cannot add partition "
                             + partition.partition()
-                            + " of "
+                            + " to topic "
                             + name
-                            + " after "
+                            + "; the next partition must be "
                             + partitions.size());
         }
         List<PartitionEntry> changed = new ArrayList<>(partitions);

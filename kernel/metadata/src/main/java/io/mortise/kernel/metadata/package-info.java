@@ -1,18 +1,17 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the broker knows about itself: topics, partitions, users, rules, plugins, connectors.
- * Commands become records, records are committed by a {@link
- * io.mortise.kernel.metadata.MetadataLog}, and only the replay of committed records changes the
- * immutable image that every thread reads.
+ * The broker's metadata: topics, partitions, users, rules, plugins and connectors. Commands produce
+ * records, a {@link io.mortise.kernel.metadata.MetadataLog} commits them, and only the replay of
+ * committed records changes the immutable image that all threads read.
  *
  * <p>Imports no other package of the kernel.
  *
  * <ul>
- *   <li>Same records, same state; what was committed survives a power loss; no producer id is given
- *       twice ({@code MetadataLogSuite}, {@code LocalMetadataLogTest}).
- *   <li>Known topics are served while metadata cannot change ({@code MetadataAwayTest}).
- *   <li>Nothing changes its shard, in data of older releases either ({@code RecordCodecTest},
+ *   <li>The same records produce the same state, committed records survive a power loss, and no
+ *       producer id is allocated twice ({@code MetadataLogSuite}, {@code LocalMetadataLogTest}).
+ *   <li>Existing topics are served while metadata is unavailable ({@code MetadataAwayTest}).
+ *   <li>Nothing moves to another shard, even in data of older releases ({@code RecordCodecTest},
  *       {@code OlderDataTest}).
  * </ul>
  */

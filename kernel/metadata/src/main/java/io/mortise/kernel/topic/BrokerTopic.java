@@ -22,7 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A topic that follows its entry in the metadata. Reads take no lock. */
+/**
+ * A topic that tracks its metadata entry and the partitions led by this node. Reads take no lock.
+ */
 public final class BrokerTopic implements GenerationalTopic {
     private final TopicId id;
     private final TenantId tenant;
@@ -74,7 +76,7 @@ public final class BrokerTopic implements GenerationalTopic {
         return internal;
     }
 
-    /** Whether it was created because someone used it. */
+    /** Returns true if the topic was created automatically on first use. */
     public boolean autoCreated() {
         return entry.autoCreated();
     }
@@ -109,7 +111,10 @@ public final class BrokerTopic implements GenerationalTopic {
         return configs.own();
     }
 
-    /** The storage engine is the one that the topic has: a default is asked for at creation. */
+    /**
+     * Returns a config's effective value. For the storage engine this is the topic's current
+     * engine, because the default applies only at creation.
+     */
     @Override
     public String config(String key) {
         TopicConfigKey known = TopicConfigKey.of(key);
@@ -147,31 +152,31 @@ public final class BrokerTopic implements GenerationalTopic {
                 || !configs.inForce(TopicConfigKey.of(key)).equals(TopicPolicy.builtIn(key));
     }
 
-    /** The configs in force, parsed. */
+    /** Returns the parsed effective configs. */
     public TopicSettings settings() {
         return settings;
     }
 
-    /** The row of the partition map. */
+    /** Returns a partition's row in the partition map. */
     public PartitionEntry assignment(int index) {
         return entry.partitions().get(index);
     }
 
-    /** Names the log of a partition. */
+    /** Returns the id of a partition's log. */
     public LogId logId(int index) {
         return new LogId(tenant, id, index, assignment(index).shard());
     }
 
     /**
-     * This node leads the partition and serves it; listeners are told that the topic changed. For
-     * the partition host.
+     * Called by the partition host when this node starts to lead and serve a partition. Notifies
+     * the topic listeners.
      */
     public void lead(int index, Partition partition) {
         set(index, partition);
         announce.accept(this);
     }
 
-    /** This node leads the partition no more, or its log failed. For the partition host. */
+    /** Called by the partition host when this node stops leading a partition or its log fails. */
     public void unlead(int index) {
         set(index, null);
         announce.accept(this);
@@ -183,7 +188,7 @@ public final class BrokerTopic implements GenerationalTopic {
         led = changed;
     }
 
-    /** Whether the settings changed. */
+    /** Adopts a changed metadata entry. Returns true if the configs or the engine changed. */
     boolean follow(TopicEntry changed) {
         boolean sameEngine = entry.generations().equals(changed.generations());
         entry = changed;
@@ -199,7 +204,7 @@ public final class BrokerTopic implements GenerationalTopic {
         return entry;
     }
 
-    /** Remembers what creation waits for. */
+    /** Adds a partition that is being opened to those that {@code opened()} waits for. */
     void opening(CompletionStage<Void> partition) {
         CompletableFuture<Void> settled =
                 partition.handle((Void _, Throwable _) -> (Void) null).toCompletableFuture();

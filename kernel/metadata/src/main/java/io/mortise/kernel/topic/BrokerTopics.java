@@ -42,11 +42,14 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** The topics of this broker: objects that follow the metadata, and the commands that change it. */
+/**
+ * The broker's topic registry. It keeps the topic objects in sync with the metadata, and submits
+ * the commands that create, change and delete topics.
+ */
 public final class BrokerTopics implements Topics, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerTopics.class);
 
-    /** Of a topic that is only asked about. */
+    /** The placeholder id for a creation that is only validated. */
     private static final TopicId NO_ID = new TopicId(new UUID(0, 0));
 
     private record Key(TenantId tenant, String name) {}
@@ -68,11 +71,11 @@ public final class BrokerTopics implements Topics, AutoCloseable {
             _ -> CompletableFuture.completedFuture(null);
 
     /**
-     * Follows {@code metadata} from now on; {@code host} is told at once of every partition that
-     * this node leads.
+     * Starts tracking {@code metadata}, and asks {@code host} to open every partition that this
+     * node leads.
      *
-     * @param nodeId of this node
-     * @param random for topic ids
+     * @param nodeId this node's id
+     * @param random the source of topic ids
      */
     public BrokerTopics(
             Metadata metadata,
@@ -112,12 +115,13 @@ public final class BrokerTopics implements Topics, AutoCloseable {
                 .thenApply(topic -> checkReplicas(topic, spec.configs()));
     }
 
-    /** What looks like a promise of several copies is taken, but not without a word. */
+    /** Logs a warning if {@code min.insync.replicas} is above 1, which has no effect. */
     private static Topic checkReplicas(Topic topic, Map<String, @Nullable String> changes) {
         String key = TopicConfigKey.MIN_INSYNC_REPLICAS.key;
         if (changes.get(key) != null && !topic.config(key).equals("1")) {
             LOG.warn(
-                    "{}: {} is {}, but each partition has one replica: acks=all waits for that one",
+                    "{}: {} is {}, but each partition has one replica, so acks=all waits only for"
+                            + " that replica",
                     topic,
                     key,
                     topic.config(key));
@@ -135,7 +139,7 @@ public final class BrokerTopics implements Topics, AutoCloseable {
         return decided(image -> decisions.alterConfig(image, id, changes));
     }
 
-    /** What would become of a command, without its change. */
+    /** Validates a command against the current image without committing its changes. */
     private CompletionStage<Void> decided(Decision<TopicId> decision) {
         try {
             decision.decide(metadata.image());
@@ -240,7 +244,7 @@ public final class BrokerTopics implements Topics, AutoCloseable {
         return listeners.add(executor, listener, byId.values());
     }
 
-    /** Runs a command, then waits until the partitions that this node leads serve. */
+    /** Runs a command, then waits until the topic's partitions led by this node are open. */
     private CompletionStage<Topic> opened(Decision<TopicId> decision) {
         return metadata.change(decision).thenCompose(this::opened);
     }
@@ -257,18 +261,18 @@ public final class BrokerTopics implements Topics, AutoCloseable {
     }
 
     /**
-     * Only where a command is decided, which is on no event loop: the machine's randomness may make
-     * its caller wait. A command that is decided again draws again; of the first id nothing is
-     * left.
+     * Generates a topic id. Call it only within a decision, which never runs on an event loop,
+     * because the random source may block. A retried decision discards the id and generates
+     * another.
      */
     private TopicId newId() {
-        // As a random UUID (RFC 9562, 5.4): clients of Kafka treat some others as reserved.
+        // Use a version 4 UUID (RFC 9562, 5.4), since Kafka clients reserve some other values.
         long most = (random.nextLong() & ~0xF000L) | 0x4000L;
         long least = (random.nextLong() & 0x3FFF_FFFF_FFFF_FFFFL) | 0x8000_0000_0000_0000L;
         return new TopicId(new UUID(most, least));
     }
 
-    // ---- following the metadata, on its thread
+    // ---- Tracking the metadata, on the metadata thread
 
     private void follow(MetadataImage before, MetadataImage after, List<MetadataRecord> records) {
         Set<TopicId> touched = new LinkedHashSet<>();
@@ -300,7 +304,7 @@ public final class BrokerTopics implements Topics, AutoCloseable {
 
     private void created(TopicEntry entry) {
         BrokerTopic topic = new BrokerTopic(entry, node, policy.defaults(), this::announce);
-        // Before anybody can find it: opened() covers only the partitions asked for so far.
+        // Open before the topic is visible: opened() covers only the partitions requested so far.
         entry.partitions().stream().filter(node::leads).forEach(it -> open(topic, it));
         byName.computeIfAbsent(entry.tenant(), _ -> new ConcurrentHashMap<>())
                 .put(entry.name(), topic);
@@ -308,8 +312,7 @@ public final class BrokerTopics implements Topics, AutoCloseable {
     }
 
     /**
-     * A partition began or ended to serve: of no interest before the topic is known or after it is
-     * gone.
+     * Notifies listeners of a leadership change, unless the topic is not yet or no longer listed.
      */
     private void announce(BrokerTopic topic) {
         listeners.changed(topic, () -> byId.get(topic.id()) == topic);

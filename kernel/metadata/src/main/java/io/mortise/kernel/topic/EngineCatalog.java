@@ -7,12 +7,9 @@ import io.mortise.spi.Durability;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The storage engines that this node has, as the plugin host knows them. Any thread, without
- * waiting.
- */
+/** The storage engines that the plugin host provides on this node. Thread-safe and non-blocking. */
 @FunctionalInterface
 public interface EngineCatalog {
-    /** What each engine can give, by the name that {@code storage.engine} chooses it by. */
+    /** Returns the durability levels that each engine supports, by {@code storage.engine} name. */
     Map<String, Set<Durability>> engines();
 }

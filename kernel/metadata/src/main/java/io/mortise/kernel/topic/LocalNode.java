@@ -5,8 +5,9 @@ package io.mortise.kernel.topic;
 import io.mortise.kernel.metadata.PartitionEntry;
 
 /**
- * This node in the partition map. Whoever has to know whether a partition is led here, or a shard
- * with its state, asks this through {@link io.mortise.spi.broker.Topic#ledHere}.
+ * Identifies this node in the partition map. Other code calls {@link
+ * io.mortise.spi.broker.Topic#ledHere} to find out whether this node leads a partition, or a shard
+ * and its state.
  */
 record LocalNode(int id) {
     boolean leads(PartitionEntry partition) {

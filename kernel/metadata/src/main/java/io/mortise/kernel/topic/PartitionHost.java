@@ -7,28 +7,29 @@ import io.mortise.kernel.metadata.PartitionEntry;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Keeps the partitions that this node leads. Called on the metadata thread, in the order of the
- * metadata, so nothing here may block: logs are opened and deleted aside.
+ * Manages the logs of the partitions that this node leads. Its methods are called on the metadata
+ * thread in commit order and must not block, so logs are opened and deleted asynchronously.
  */
 public interface PartitionHost {
     /**
-     * This node leads the partition: open its log, then hand the partition to {@link
-     * BrokerTopic#lead}. If the engine is not there (yet), the host opens it when it comes.
+     * Called when this node becomes a partition's leader. Opens the log and passes the partition to
+     * {@link BrokerTopic#lead}. If the storage engine is unavailable, the log is opened once it
+     * appears.
      *
-     * @return completes when the partition serves, or with what prevents it; {@link
-     *     io.mortise.spi.broker.Topics#create} waits for that
+     * @return a stage that completes when the partition is served, or fails with the reason; {@link
+     *     io.mortise.spi.broker.Topics#create} waits for it
      */
     CompletionStage<Void> open(BrokerTopic topic, PartitionEntry partition);
 
-    /** The row of a partition that is open changed, usually its leader epoch. */
+    /** Called when the entry of an open partition has changed, usually its leader epoch. */
     void assigned(BrokerTopic topic, PartitionEntry partition);
 
-    /** {@link BrokerTopic#settings} changed, for all partitions. */
+    /** Called when {@link BrokerTopic#settings} has changed, which affects all partitions. */
     void reconfigured(BrokerTopic topic);
 
-    /** Another node leads the partition now: close its log and keep it. */
+    /** Called when another node becomes the leader. Closes the log but keeps its data. */
     void close(BrokerTopic topic, PartitionEntry partition);
 
-    /** The topic is deleted: close the log and delete it. */
+    /** Called when the topic is deleted. Closes and deletes the log. */
     void delete(BrokerTopic topic, PartitionEntry partition);
 }

@@ -14,7 +14,7 @@ public enum RetentionMode {
     LIMITS,
     /** Records that no queue needs are deleted, until the topic has another reader. */
     AUTO,
-    /** Records that no queue needs are deleted, whoever else reads the topic. */
+    /** Records that no queue needs are deleted, even if the topic has other readers. */
     ACKNOWLEDGED;
 
     /** The name of the config. */

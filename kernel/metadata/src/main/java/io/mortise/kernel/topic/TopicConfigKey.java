@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Every config that a topic may have, under Kafka's names where Kafka has one. */
+/** The supported topic configs, with Kafka's names where Kafka has an equivalent. */
 enum TopicConfigKey {
     RETENTION_MS(
             "retention.ms",
@@ -48,20 +48,22 @@ enum TopicConfigKey {
             "67108864",
             1 << 20,
             Integer.MAX_VALUE,
-            "About how many bytes retention drops at once; more than 1 GiB counts as that."),
+            "Approximate number of bytes that retention deletes at once. Values above 1 GiB count"
+                    + " as 1 GiB."),
     SEGMENT_MS(
             "segment.ms",
             "604800000",
             1,
             Long.MAX_VALUE,
-            "Milliseconds that records past retention.ms may stay for younger ones beside them."),
+            "Milliseconds that records past retention.ms may be kept because their segment has"
+                    + " newer records."),
     MAX_MESSAGE_BYTES(
             "max.message.bytes",
             "1048588",
             1,
             Integer.MAX_VALUE,
-            "Largest record batch that Kafka clients may send; where it is set, also the largest"
-                    + " payload that others may publish. More than 100 MiB counts as that."),
+            "Largest record batch that Kafka clients may send; if set explicitly, also the largest"
+                    + " payload in other protocols. Values above 100 MiB count as 100 MiB."),
     DELIVERY_DELAY_MS(
             HeldMessages.DELAY_CONFIG,
             "0",
@@ -85,7 +87,7 @@ enum TopicConfigKey {
             0,
             Long.MAX_VALUE,
             "Kafka producers' records whose time is further in the future are refused; retention"
-                    + " does not believe such a time."),
+                    + " does not trust such a timestamp."),
     CLEANUP_POLICY(
             "cleanup.policy",
             "list",
@@ -102,13 +104,13 @@ enum TopicConfigKey {
             List.of(),
             0,
             1,
-            "A compacted log is worth compacting from this share of bytes appended since."),
+            "Fraction of a log's bytes that must be uncompacted before it is compacted."),
     MIN_COMPACTION_LAG_MS(
             "min.compaction.lag.ms",
             "0",
             0,
             Long.MAX_VALUE,
-            "Milliseconds that records of a compacted topic are left alone."),
+            "Minimum age in milliseconds before a record is compacted."),
     MAX_COMPACTION_LAG_MS(
             "max.compaction.lag.ms",
             "9223372036854775807",
@@ -124,14 +126,14 @@ enum TopicConfigKey {
     DURABILITY(
             "durability",
             List.of("DISK", "OS", "MEMORY"),
-            "What has happened to a record before its producer is told that it is safe."),
+            "How durably a record is stored before it is acknowledged to its producer."),
     STORAGE_ENGINE(
             "storage.engine",
             "segment",
-            "The storage engine; after a change it takes what is appended from then on, and what"
-                    + " the one before holds stays there until retention lets it go."),
+            "The storage engine. After a change, new records go to the new engine, and existing"
+                    + " records stay in the previous one until retention deletes them."),
 
-    // What Kafka's tools and scripts send, and what cannot be had or is not needed here.
+    // Configs that Kafka's tools and scripts send, but that are unsupported or unnecessary here.
 
     MIN_INSYNC_REPLICAS(
             "min.insync.replicas",
@@ -139,8 +141,8 @@ enum TopicConfigKey {
             1,
             Integer.MAX_VALUE,
             Unused.BECAUSE
-                    + "a partition has one replica; acks=all waits until that has the record as"
-                    + " safe as durability says."),
+                    + "a partition has one replica; acks=all waits until that replica has stored"
+                    + " the record as durability requires."),
     UNCLEAN_LEADER_ELECTION_ENABLE(
             "unclean.leader.election.enable", Unused.BECAUSE + "a partition has one replica."),
     LEADER_REPLICATION_THROTTLED_REPLICAS(
@@ -196,7 +198,7 @@ enum TopicConfigKey {
             "60000",
             0,
             Long.MAX_VALUE,
-            Unused.BECAUSE + "files go as soon as nobody reads them."),
+            Unused.BECAUSE + "files are deleted as soon as they are no longer read."),
     PREALLOCATE("preallocate", Unused.BECAUSE + "the storage engine sizes its files."),
     MESSAGE_DOWNCONVERSION_ENABLE(
             "message.downconversion.enable",
@@ -226,11 +228,11 @@ enum TopicConfigKey {
     REMOTE_LOG_DELETE_ON_DISABLE(
             "remote.log.delete.on.disable", Unused.BECAUSE + "there is no tiered storage.");
 
-    /** Of keys that are kept and shown, and change nothing. */
+    /** Constants for configs that are stored and reported but have no effect. */
     private static final class Unused {
         static final String BECAUSE = "No effect here: ";
 
-        /** Partition and broker of each, or all. Possessive, or a long list overflows the stack. */
+        /** Matches {@code *} or partition:broker pairs. Possessive, to avoid a stack overflow. */
         static final Pattern THROTTLED = Pattern.compile("\\*|(\\d+:\\d+(, *\\d+:\\d+)*+)?");
     }
 
@@ -265,12 +267,12 @@ enum TopicConfigKey {
         this(key, "string", defaultValue, List.of(), 0, 0, doc);
     }
 
-    /** True or false, false unless set. */
+    /** Defines a boolean config whose default is false. */
     TopicConfigKey(String key, String doc) {
         this(key, "boolean", "false", List.of("true", "false"), 0, 0, doc);
     }
 
-    /** A list that may be empty, and is unless set. */
+    /** Defines a list config that must match {@code form} and is empty by default. */
     TopicConfigKey(String key, Pattern form, String doc) {
         this(key, "list", "", List.of(), 0, 0, doc, form);
     }
@@ -311,7 +313,9 @@ enum TopicConfigKey {
     }
 
     /**
-     * @throws RefusedException naming the key and every key that there is
+     * Returns the key with the given name.
+     *
+     * @throws RefusedException if it is unknown; the message lists all valid keys
      */
     static TopicConfigKey of(String name) {
         TopicConfigKey key = find(name);
@@ -325,7 +329,7 @@ enum TopicConfigKey {
         return key;
     }
 
-    /** The value as it is kept. */
+    /** Validates a value and returns the normalized form that is stored. */
     String checked(String value) {
         String trimmed = value.trim();
         if (form != null) {
@@ -348,7 +352,7 @@ enum TopicConfigKey {
         return type.equals("string") ? name(trimmed) : number(trimmed);
     }
 
-    /** What is in force of a checked value: Kafka takes sizes that are not possible here. */
+    /** Returns the effective value, capping sizes that Kafka accepts but this broker cannot use. */
     String effective(String checked) {
         return switch (this) {
             case SEGMENT_BYTES -> atMost(checked, 1 << 30);
@@ -362,7 +366,8 @@ enum TopicConfigKey {
     }
 
     private String formed(Pattern pattern, String value) {
-        if (value.length() > Short.MAX_VALUE) { // no answer of Kafka's protocol could show it
+        if (value.length() > Short.MAX_VALUE) {
+            // The value would not fit in a string of a Kafka response.
             throw refused(
                     value.substring(0, 20) + "...", "at most " + Short.MAX_VALUE + " characters");
         } else if (!pattern.matcher(value).matches()) {
@@ -371,7 +376,7 @@ enum TopicConfigKey {
         return value;
     }
 
-    /** Those that are named, once each, in the order given: tools compare it with what they set. */
+    /** Validates a list and removes duplicates. Keeps the order, since tools compare the result. */
     private String list(String value) {
         if (value.isEmpty()) {
             return value;
@@ -390,7 +395,7 @@ enum TopicConfigKey {
                 return Double.toString(number);
             }
         } catch (NumberFormatException e) {
-            // refused below, as a number out of bounds is
+            // Rejected below, like a number that is out of range.
         }
         throw refused(value, "numbers from " + least + " to " + most);
     }
@@ -409,7 +414,7 @@ enum TopicConfigKey {
                 return Long.toString(number);
             }
         } catch (NumberFormatException e) {
-            // refused below, as a number out of bounds is
+            // Rejected below, like a number that is out of range.
         }
         throw refused(value, range());
     }
@@ -438,7 +443,7 @@ enum TopicConfigKey {
         return new ConfigKey(key, type, inForce, doc);
     }
 
-    /** The durability that a checked value names. */
+    /** Converts a validated {@code durability} value to its constant. */
     static Durability durability(String checked) {
         return Durability.valueOf(checked);
     }

@@ -14,10 +14,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A topic's own configs over the defaults of the broker. Immutable.
+ * A topic's own configs, layered over the broker's defaults. Immutable.
  *
- * @param own checked values set on the topic itself
- * @param defaults checked values of {@code topics.defaults}
+ * @param own the validated values that are set on the topic itself
+ * @param defaults the validated values of {@code topics.defaults}
  */
 record TopicConfigs(Map<String, String> own, Map<String, String> defaults) {
     TopicConfigs {
@@ -25,14 +25,14 @@ record TopicConfigs(Map<String, String> own, Map<String, String> defaults) {
         defaults = Map.copyOf(defaults);
     }
 
-    /** Checks every key and value. */
+    /** Validates every key and value, and returns the normalized values. */
     static Map<String, String> checked(Map<String, String> configs) {
         Map<String, String> checked = new TreeMap<>();
         configs.forEach((name, value) -> checked.put(name, TopicConfigKey.of(name).checked(value)));
         return checked;
     }
 
-    /** With values set, and those that are null reset. */
+    /** Returns a copy with the changes applied. A null value resets a config to its default. */
     TopicConfigs with(Map<String, @Nullable String> changes) {
         Map<String, String> changed = new TreeMap<>(own);
         for (Map.Entry<String, @Nullable String> change : changes.entrySet()) {
@@ -48,7 +48,9 @@ record TopicConfigs(Map<String, String> own, Map<String, String> defaults) {
     }
 
     /**
-     * @throws RefusedException values that do not go together
+     * Checks that the compaction lags are consistent.
+     *
+     * @throws RefusedException if the minimum exceeds the maximum
      */
     void checkCompaction() {
         String least = inForce(TopicConfigKey.MIN_COMPACTION_LAG_MS);
@@ -66,7 +68,9 @@ record TopicConfigs(Map<String, String> own, Map<String, String> defaults) {
     }
 
     /**
-     * @throws RefusedException no such engine, or it cannot give the durability
+     * Checks that the storage engine is usable for this topic.
+     *
+     * @throws RefusedException if the engine does not exist or does not support the durability
      */
     void checkEngine(String engine, Map<String, Set<Durability>> engines) {
         Set<Durability> given = engines.get(engine);

@@ -26,11 +26,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
-/** What a command on topics changes. Pure but for the look at which storage engines there are. */
+/**
+ * Computes the metadata records for topic commands. The results depend only on the arguments and on
+ * the available storage engines.
+ */
 final class TopicDecisions {
     private static final int LARGE_FAMILY_DIVISOR = 10;
 
-    /** A topic's row names them all. */
+    /** The maximum number of generations per topic, since its metadata entry lists them all. */
     private static final int MOST_GENERATIONS = 1_000;
 
     private final NameFamilies families = new NameFamilies();
@@ -137,7 +140,7 @@ final class TopicDecisions {
                             + present
                             + " partitions; "
                             + total
-                            + " is not more, and their number never shrinks");
+                            + " is not more, and the partition count can only be increased");
         }
         List<MetadataRecord> records = new ArrayList<>(total - present);
         addPartitions(id, topic.internal(), present, total, records);

@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Tells listeners in order: under one lock, which also guards what they are told first, so that
- * none hears of a topic twice as new or misses one.
+ * Notifies topic listeners in order. One lock guards both the notifications and a new listener's
+ * initial topics, so that a listener neither misses a topic nor sees its creation twice.
  */
 final class TopicListeners {
     private static final Logger LOG = LoggerFactory.getLogger(TopicListeners.class);
@@ -63,7 +63,7 @@ final class TopicListeners {
         try {
             one.executor.execute(() -> event.accept(one.listener));
         } catch (RejectedExecutionException e) {
-            LOG.debug("A listener of topics is not told: its executor has ended.", e);
+            LOG.debug("A topic listener was not notified because its executor has shut down.", e);
         }
     }
 }

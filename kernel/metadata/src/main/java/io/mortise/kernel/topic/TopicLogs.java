@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Joins the topics, as the metadata has them, to the logs of this node. A topic shows a partition
- * while it leads.
+ * Connects the topics in the metadata to this node's logs. A topic exposes a partition while this
+ * node leads it.
  */
 public final class TopicLogs implements PartitionHost, EngineCatalog, LeadershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(TopicLogs.class);
@@ -29,13 +29,15 @@ public final class TopicLogs implements PartitionHost, EngineCatalog, Leadership
     private final LogHost logs;
 
     /**
-     * @param logs makes the host that tells the given listener
+     * Creates the log host and registers with it.
+     *
+     * @param logs creates the host that notifies the given leadership listener
      */
     public TopicLogs(Function<LeadershipListener, LogHost> logs) {
         this.logs = logs.apply(this);
     }
 
-    /** The logs themselves. */
+    /** Returns the log host. */
     public LogHost logs() {
         return logs;
     }
@@ -55,10 +57,12 @@ public final class TopicLogs implements PartitionHost, EngineCatalog, Leadership
         return new LogId(topic.tenant(), topic.id(), partition.partition(), partition.shard());
     }
 
-    /** A single node is its own successor: epochs grow with the log, not with the metadata. */
+    /**
+     * Only logs the change. On a single node, leader epochs come from the log, not the metadata.
+     */
     @Override
     public void assigned(BrokerTopic topic, PartitionEntry partition) {
-        LOG.debug("{}-{} is now {}", topic, partition.partition(), partition);
+        LOG.debug("The assignment of {}-{} is now {}", topic, partition.partition(), partition);
     }
 
     @Override
@@ -81,7 +85,10 @@ public final class TopicLogs implements PartitionHost, EngineCatalog, Leadership
     private static void report(CompletionStage<Void> change) {
         change.exceptionally(
                 e -> {
-                    LOG.error("A log did not follow its topic", e);
+                    LOG.error(
+                            "A log did not follow its topic: reconfiguring, closing or deleting the"
+                                    + " partition's log failed after a metadata change",
+                            e);
                     return null;
                 });
     }

@@ -8,23 +8,25 @@ import io.mortise.spi.RefusedException;
 import java.util.Map;
 
 /**
- * What the section {@code topics} of mortise.yaml says.
+ * The section {@code topics} of mortise.yaml.
  *
- * @param partitions of a topic that asks for no number
- * @param defaults configs in force where a topic has none of its own
- * @param autoCreate whether using a topic creates it
- * @param autoCreateLimit how many such topics a tenant may have
+ * @param partitions the default number of partitions
+ * @param defaults the default topic configs
+ * @param autoCreate whether a topic is created automatically on first use
+ * @param autoCreateLimit the limit for automatically created topics per tenant
  */
 public record TopicPolicy(
         int partitions, Map<String, String> defaults, boolean autoCreate, int autoCreateLimit) {
-    /** Bound on the partitions of one topic. */
+    /** The maximum number of partitions of one topic. */
     public static final int MAX_PARTITIONS = 10_000;
 
-    /** What holds without a line in mortise.yaml. */
+    /** The default policy. */
     public static final TopicPolicy DEFAULT = new TopicPolicy(4, Map.of(), true, 1_000);
 
     /**
-     * @throws RefusedException a key or value that no topic may have
+     * Validates the policy.
+     *
+     * @throws RefusedException if a key or value is invalid
      */
     public TopicPolicy {
         defaults = Map.copyOf(TopicConfigs.checked(defaults));
@@ -37,7 +39,9 @@ public record TopicPolicy(
     }
 
     /**
-     * @throws RefusedException not a default that a topic may have
+     * Validates one entry of {@code topics.defaults}.
+     *
+     * @throws RefusedException if the key or value is not allowed as a default
      */
     public static void checkDefault(String key, String value) {
         TopicConfigKey known = TopicConfigKey.of(key);
@@ -47,7 +51,7 @@ public record TopicPolicy(
         }
     }
 
-    /** What holds for a key that mortise.yaml gives no default. */
+    /** Returns the built-in default of a config, which applies if mortise.yaml sets none. */
     public static String builtIn(String key) {
         return TopicConfigKey.of(key).defaultValue;
     }

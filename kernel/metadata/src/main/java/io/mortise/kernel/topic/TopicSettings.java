@@ -5,14 +5,14 @@ package io.mortise.kernel.topic;
 import io.mortise.spi.Durability;
 
 /**
- * The configs in force, parsed once.
+ * The effective configs of a topic, parsed once.
  *
- * @param retentionMillis -1: for ever
- * @param retentionBytes per partition; -1: no bound
- * @param segmentBytes about how much retention drops at once
- * @param maxMessageBytes largest record batch
- * @param logAppendTime whether records get the broker's time
- * @param engine name of the storage engine
+ * @param retentionMillis the retention time, or -1 for unlimited
+ * @param retentionBytes the retention size per partition, or -1 for unlimited
+ * @param segmentBytes approximately how many bytes retention deletes at once
+ * @param maxMessageBytes the maximum size of a record batch
+ * @param logAppendTime whether the broker assigns the record timestamps
+ * @param engine the name of the storage engine
  */
 public record TopicSettings(
         long retentionMillis,

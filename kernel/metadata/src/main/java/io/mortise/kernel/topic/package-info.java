@@ -1,15 +1,15 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Topics over the metadata image: rules for names and configs, creation, and which partitions this
- * node opens.
+ * Topics on top of the metadata image: validation of names and configs, creation, and opening the
+ * partitions that this node leads.
  *
  * <p>Imports {@code metadata}, {@code partition}, {@code routing}.
  *
  * <ul>
- *   <li>A topic that clients create by using it is created once, within the bound ({@code
+ *   <li>An automatically created topic is created once, and within the limit ({@code
  *       BrokerTopicsTest}, {@code BoundedTopicsTest}).
- *   <li>Every config is taken, shown and reset as Kafka's clients expect ({@code
+ *   <li>Every config is set, described and reset as Kafka's clients expect ({@code
  *       TopicConfigsTest}).
  * </ul>
  */

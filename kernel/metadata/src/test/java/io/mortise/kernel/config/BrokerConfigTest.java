@@ -141,11 +141,11 @@ final class BrokerConfigTest {
         refused(
                 "metadata.carrier: value 'raft' is not allowed; allowed: local, ratis",
                 "metadata: {carrier: raft}");
-        refused("name every node as id@host:port", "metadata: {carrier: ratis, peers: [1@h:1]}");
+        refused("list every node as id@host:port", "metadata: {carrier: ratis, peers: [1@h:1]}");
         refused(
-                "metadata.clusterId: needed, 22 characters",
+                "metadata.clusterId: must be 22 characters",
                 "metadata: {carrier: ratis, peers: [0@h:1]}");
-        refused("only the carrier 'ratis' has it", "metadata: {peers: [0@h:1]}");
+        refused("requires the carrier 'ratis'", "metadata: {peers: [0@h:1]}");
         refused("allowed: id@host:port", "metadata: {carrier: ratis, peers: [here]}");
         refused(
                 "line 2: logs.ringBytes: value '9' is not allowed; allowed: whole numbers from"
@@ -164,7 +164,7 @@ final class BrokerConfigTest {
         refused("from 1 to 65535", "listeners: {mqtt: {port: 4294967297}}");
         refused("roles: value [meta] is not allowed", "roles: [meta]");
         refused("tls.key: is missing", "listeners: {mqtt: {tls: {certificate: x}}}");
-        refused("line 2: 'data' stands on line 1 already", "data: a", "data: b");
+        refused("line 2: 'data' is already set on line 1", "data: a", "data: b");
         refused("mortise.yaml line", "data: [");
         refused("expected sections", "- a");
     }
@@ -173,14 +173,11 @@ final class BrokerConfigTest {
     void refusesWhatWouldBeIgnored() throws Exception {
         refused("line 3: a second document begins here", "nodeId: 1", "---", "nodeId: 2");
         assertThat(read("# mine", "---", "nodeId: 1", "---", "...").nodeId()).isEqualTo(1);
-        refused(
-                "line 2: '*home' stands for text elsewhere",
-                "eventLoops: &home 1",
-                "nodeId: *home");
+        refused("line 2: '*home' is a YAML alias", "eventLoops: &home 1", "nodeId: *home");
         refused("line 2: a tab, where YAML allows blanks only", "listeners:", "\tmqtt: {}");
         refused("may need 'quotes'", "listeners: {mqtt: {bind: [127.0.0.1, ::1]}}");
         refused(
-                "line 3: 'plugins.x.a.b' stands above already",
+                "line 3: 'plugins.x.a.b' is already set above",
                 "plugins:",
                 "  x: {a.b: 1,",
                 "    a: {b: 2}}");

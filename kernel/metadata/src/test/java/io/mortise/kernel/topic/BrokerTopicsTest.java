@@ -291,7 +291,10 @@ final class BrokerTopicsTest {
         await(topics.addPartitions(topic.id(), 4));
         assertThat(topic.partitionCount()).isEqualTo(4);
         assertThat(host.told).endsWith("open t-2 epoch 0", "open t-3 epoch 0");
-        refused(topics.addPartitions(topic.id(), 3), Reason.INVALID_REQUEST, "never shrinks");
+        refused(
+                topics.addPartitions(topic.id(), 3),
+                Reason.INVALID_REQUEST,
+                "can only be increased");
         refused(topics.addPartitions(topic.id(), 20_000), Reason.INVALID_REQUEST, "1 to 10000");
     }
 

@@ -5,21 +5,21 @@ package io.mortise.kernel.metadata.ratis;
 import java.nio.ByteBuffer;
 
 /**
- * What the group commits: {@code kind 1 | first 8 | second 8 | payload}.
+ * An entry in the Raft log, encoded as {@code kind 1 | first 8 | second 8 | payload}.
  *
- * @param first of a founding chunk its index; of a barrier the first half of its name
- * @param second of a founding chunk how many there are; of a barrier the second half of its name
+ * @param first the index of a founding chunk, or the first half of a barrier's id
+ * @param second the total number of founding chunks, or the second half of a barrier's id
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record GroupEntry(Kind kind, long first, long second, byte[] payload) {
     private static final int HEADER_BYTES = 17;
 
     enum Kind {
-        /** An entry of the metadata. */
+        /** A metadata entry. */
         PROPOSAL,
-        /** A part of the state that a new group begins with. */
+        /** A chunk of a new group's initial state. */
         FOUNDING,
-        /** Changes nothing; tells the one who sent it that everything before is applied. */
+        /** A no-op. When its sender applies it, the sender has applied all earlier entries. */
         BARRIER
     }
 
@@ -33,7 +33,9 @@ record GroupEntry(Kind kind, long first, long second, byte[] payload) {
     }
 
     /**
-     * @throws IllegalArgumentException an entry that a newer version wrote
+     * Decodes an entry.
+     *
+     * @throws IllegalArgumentException if its kind is unknown because a newer version wrote it
      */
     static GroupEntry parse(ByteBuffer bytes) {
         int kind = bytes.get();

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** How Ratis is set up. */
+/** Builds the Ratis configuration of the metadata group. */
 final class GroupProperties {
-    /** Room for an entry of ten thousand partitions. */
+    /** The maximum entry size, which is enough for ten thousand partitions. */
     private static final SizeInBytes ENTRY_BYTES = SizeInBytes.valueOf("4MB");
 
     /** Must exceed the largest entry with its header. */
@@ -48,7 +48,7 @@ final class GroupProperties {
         return RaftGroup.valueOf(groupId(settings.clusterId()), peers);
     }
 
-    /** The cluster id is sixteen bytes, and so is a group's. */
+    /** Uses the 16 bytes of the cluster id as the Raft group id. */
     private static RaftGroupId groupId(String clusterId) {
         ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(clusterId));
         return RaftGroupId.valueOf(new UUID(bytes.getLong(), bytes.getLong()));
@@ -61,8 +61,9 @@ final class GroupProperties {
         RaftServerConfigKeys.setStorageDir(properties, List.of(settings.directory().toFile()));
         elections(properties, settings);
         log(properties);
-        // A leader that waits for longer than a heartbeat sends heartbeats only, and to a follower
-        // that lost its disk never the entries by which it would find out (RATIS-2523).
+        // If the retry delay exceeds the heartbeat interval, the leader sends only heartbeats. A
+        // follower that lost its disk then never gets the entries that reveal the loss
+        // (RATIS-2523).
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(
                 properties,
                 "1ms,10," + Math.max(1, settings.electionMinMillis() / 10) + "ms,1000000");
@@ -90,7 +91,7 @@ final class GroupProperties {
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, WRITE_BUFFER_BYTES);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
-        // Whole segments are purged, so there is nothing to save up for.
+        // Ratis purges whole segments, so a larger gap would save no work.
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, ENTRY_BYTES);
     }

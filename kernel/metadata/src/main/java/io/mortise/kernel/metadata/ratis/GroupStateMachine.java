@@ -32,9 +32,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Stands between Ratis and the metadata's own state machine. Ratis calls from one thread at a time.
- */
+/** Adapts the metadata state machine to Ratis, which calls it from one thread at a time. */
 final class GroupStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);
 
@@ -48,19 +46,21 @@ final class GroupStateMachine extends BaseStateMachine {
     private record Barrier(long first, long second) {}
 
     /**
-     * @param directory where Ratis keeps the group's snapshots
+     * Creates the adapter.
+     *
+     * @param directory the directory in which Ratis keeps the group's snapshots
      */
     GroupStateMachine(MetadataLog.StateMachine machine, Path directory) {
         this.machine = machine;
         this.directory = directory;
     }
 
-    /** Completes when the group has its first state. */
+    /** Returns a future that completes when the group has its initial state. */
     CompletableFuture<Void> founded() {
         return founded;
     }
 
-    /** Completes when the barrier of that name is applied here. */
+    /** Returns a future that completes when this node applies the barrier with the given id. */
     CompletableFuture<Void> barrier(long first, long second) {
         return barriers.computeIfAbsent(new Barrier(first, second), _ -> new CompletableFuture<>());
     }
@@ -78,8 +78,8 @@ final class GroupStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Another node's snapshot is about to take the place of the state. Ratis asks for PAUSED before
-     * it calls {@link #reinitialize}, and applies nothing more where it does not find it.
+     * Called before a snapshot from another node replaces the state. Ratis requires the state
+     * PAUSED before it calls {@link #reinitialize}, and otherwise stops applying entries.
      */
     @Override
     public void pause() {
@@ -87,7 +87,7 @@ final class GroupStateMachine extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
-    /** Another node's snapshot has arrived. */
+    /** Restores the snapshot that was received from another node. */
     @Override
     public void reinitialize() throws IOException {
         getLifeCycle().startAndTransition(this::restore);
@@ -116,7 +116,9 @@ final class GroupStateMachine extends BaseStateMachine {
                                     .getLogData()
                                     .asReadOnlyByteBuffer()));
         } catch (IllegalArgumentException e) {
-            LOG.error("{}; this node keeps what it knew.", e.getMessage());
+            LOG.error(
+                    "A metadata entry cannot be applied, so this node keeps its previous state: {}",
+                    e.getMessage());
             return CompletableFuture.failedFuture(e);
         }
         updateLastAppliedTermIndex(logEntry.getTerm(), logEntry.getIndex());
@@ -131,7 +133,7 @@ final class GroupStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Only a group without state is founded; a founder that died half-way begins again. */
+    /** Collects the initial state of a new group. Chunk 0 restarts an interrupted founding. */
     private void found(GroupEntry entry) {
         if (founded.isDone()) {
             return;

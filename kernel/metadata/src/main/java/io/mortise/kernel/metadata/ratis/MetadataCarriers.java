@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Makes the carrier that mortise.yaml asks for, and turns a single node into the founder of a
- * group.
+ * Creates the metadata log that mortise.yaml selects. When a single node founds a group, its local
+ * metadata becomes the group's initial state.
  */
 public final class MetadataCarriers {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataCarriers.class);
@@ -33,11 +33,11 @@ public final class MetadataCarriers {
     private MetadataCarriers() {}
 
     /**
-     * The carrier, not started. May block: it reads what a single node has, to seed a group with
-     * it.
+     * Returns the metadata log, not yet started. May block to read the local metadata with which a
+     * group is seeded.
      *
      * @param data the data directory, locked by this process
-     * @throws RefusedException a node of a group is not made a single one by configuration
+     * @throws RefusedException if the local carrier is configured but the node belongs to a group
      */
     public static MetadataLog choose(
             MetadataConfig config,
@@ -77,7 +77,8 @@ public final class MetadataCarriers {
         LocalMetadataLog log = new LocalMetadataLog(data, LOCAL, SNAPSHOT_BYTES);
         try (Metadata alone = Metadata.open(log, scheduler, random)) {
             LOG.info(
-                    "A new metadata group begins with the {} topics of this node.",
+                    "If the metadata group is new, it starts with this node's local metadata ({}"
+                            + " topics).",
                     alone.image().topics().size());
             return alone.snapshotChunks();
         }

@@ -38,12 +38,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 
 /**
- * The carrier of two nodes and more: one Ratis group. Any node may propose; the leader orders.
- * Reads never go through Ratis: they are from the image of their node.
+ * The metadata log for two or more nodes, replicated by one Ratis group. Any node may propose
+ * entries, and the leader orders them. Reads use the local image and never go through Ratis.
  *
- * <p>A new group gets its first state from the node of the lowest id: nothing, or the snapshot of
- * what was a single node. Ratis writes its own files, so this carrier is proved against kill -9,
- * not against power loss.
+ * <p>The node with the lowest id provides a new group's initial state, which is empty or a snapshot
+ * from its time as a single node. Ratis writes its own files, so this log is tested against kill -9
+ * but not against power loss.
  */
 public final class RatisMetadataLog implements MetadataLog {
     private static final Logger LOG = LoggerFactory.getLogger(RatisMetadataLog.class);
@@ -58,12 +58,14 @@ public final class RatisMetadataLog implements MetadataLog {
     private @Nullable RaftServer server;
     private @Nullable RaftClient client;
 
-    /** The last proposal found no majority. */
+    /** True if the last proposal failed to reach a majority. */
     private volatile boolean away;
 
     /**
-     * @param seed what a new group begins with, as {@link MetadataLog.StateMachine#snapshot} gave
-     *     it; used by the founder only
+     * Creates the log without starting it.
+     *
+     * @param seed the initial state of a new group, as returned by {@link
+     *     MetadataLog.StateMachine#snapshot}; used only by the founder
      */
     public RatisMetadataLog(
             RatisSettings settings, List<byte[]> seed, RandomGenerator random, Clock clock) {
@@ -111,8 +113,8 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     /**
-     * Catches up with the group, founds it if it is new; without a majority a node goes on with
-     * what it knows.
+     * Catches up with the group, or founds it if it is new. Without a majority, a node that has
+     * stored state continues with that state.
      */
     private void join(GroupStateMachine group) throws IOException {
         try {
@@ -122,21 +124,23 @@ public final class RatisMetadataLog implements MetadataLog {
                 throw new IOException(
                         "the metadata group "
                                 + settings.peers()
-                                + " has no leader and this node no state: "
+                                + " has no leader and this node has no stored metadata: "
                                 + PlainFailure.text(e),
                         e);
             }
             LOG.warn(
-                    "The metadata group {} has no leader yet; this node goes on with what it"
-                            + " knows.",
+                    "The metadata group {} has no leader yet; this node continues with its stored"
+                            + " metadata.",
                     settings.peers());
-            LOG.debug("The barrier was not passed.", e);
+            LOG.debug("Could not catch up with the metadata group.", e);
             return;
         }
         if (!group.founded().isDone() && settings.founder()) {
             found();
         }
-        await(group.founded(), "the state that node " + lowest() + " gives a new group");
+        await(
+                group.founded(),
+                "the initial metadata from node " + lowest() + ", which founds the group");
     }
 
     private int lowest() {
@@ -148,7 +152,7 @@ public final class RatisMetadataLog implements MetadataLog {
         long second = random.nextLong();
         CompletableFuture<Void> passed = group.barrier(first, second);
         send(new GroupEntry(GroupEntry.Kind.BARRIER, first, second, new byte[0]), START_MILLIS);
-        await(passed, "the entries that the group has");
+        await(passed, "the committed entries of the metadata group");
     }
 
     private void found() throws IOException {
@@ -164,7 +168,8 @@ public final class RatisMetadataLog implements MetadataLog {
         try {
             future.get(FOUNDING_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new IOException("waited " + FOUNDING_SECONDS + " s in vain for " + what, e);
+            throw new IOException(
+                    "timed out after " + FOUNDING_SECONDS + " s waiting for " + what, e);
         } catch (ExecutionException e) {
             throw new IOException("failed to get " + what, e);
         } catch (InterruptedException e) {
@@ -195,7 +200,7 @@ public final class RatisMetadataLog implements MetadataLog {
                 leader, division == null ? 0 : division.getInfo().getCurrentTerm(), voters);
     }
 
-    /** This node's part of the group; null while it has none. */
+    /** Returns this node's Ratis division of the group, or null if it has none. */
     private RaftServer.@Nullable Division division() {
         RaftServer serving = server;
         try {
@@ -207,15 +212,13 @@ public final class RatisMetadataLog implements MetadataLog {
         }
     }
 
-    /** Whether this node leads the group and may answer for it. */
+    /** Returns true if this node is the group's leader and is ready to serve requests. */
     public boolean leads() {
         RaftServer.Division division = division();
         return division != null && division.getInfo().isLeaderReady();
     }
 
-    /**
-     * Whether this node knows no leader: elections go on by themselves, so nothing is to be sent.
-     */
+    /** Returns true if this node knows no leader. Elections continue without any request. */
     private boolean leaderless() {
         RaftServer.Division division = division();
         DivisionInfo info = division == null ? null : division.getInfo();
@@ -225,8 +228,8 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     /**
-     * Waits through an election; where the last proposal waited in vain and there is no leader
-     * still, the next one does not.
+     * Proposes an entry and retries during an election. Fails immediately if the previous proposal
+     * failed and there is still no leader.
      */
     @Override
     public CompletionStage<Void> propose(byte[] entry) {
@@ -238,7 +241,7 @@ public final class RatisMetadataLog implements MetadataLog {
             away = false;
             return CompletableFuture.completedFuture(null);
         } catch (IOException e) {
-            LOG.debug("A proposal failed.", e);
+            LOG.debug("A proposal to the metadata group failed.", e);
             away = true;
             return unavailable("no answer within " + settings.patienceMillis() / 1_000 + " s");
         }

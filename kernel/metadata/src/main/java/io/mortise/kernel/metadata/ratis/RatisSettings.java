@@ -7,15 +7,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * How this node takes part in the group.
+ * This node's settings for the metadata group.
  *
- * @param directory of the group's own files, made if absent
- * @param clusterId 22 characters of base64url; names the group
- * @param nodeId this node, one of {@code peers}
+ * @param directory the directory for the group's files, which is created if it is missing
+ * @param clusterId 22 base64url characters that identify the group
+ * @param nodeId this node's id, which must be among {@code peers}
  * @param peers all nodes of the group, the same on every node
- * @param electionMinMillis a follower that hears nothing for this long, or up to the maximum,
- *     stands for election
- * @param patienceMillis how long a proposal is sent again and again before it fails
+ * @param electionMinMillis the minimum time without a leader's message before a follower starts an
+ *     election
+ * @param patienceMillis how long a proposal is retried before it fails
  */
 public record RatisSettings(
         Path directory,
@@ -36,7 +36,7 @@ public record RatisSettings(
         }
     }
 
-    /** With time-outs that ride out pauses of a busy machine. */
+    /** Returns settings whose timeouts tolerate the pauses of a busy machine. */
     public static RatisSettings of(Path directory, String clusterId, int nodeId, List<Peer> peers) {
         return new RatisSettings(directory, clusterId, nodeId, peers, 1_000, 2_000, 8_000);
     }
@@ -45,7 +45,7 @@ public record RatisSettings(
         return peers.stream().filter(peer -> peer.id() == nodeId).findFirst().orElseThrow();
     }
 
-    /** The node of the lowest id gives a new group its first state; the others wait for it. */
+    /** Returns true if this node has the lowest id, and so provides a new group's initial state. */
     boolean founder() {
         return peers.stream().min(Comparator.comparingInt(Peer::id)).orElseThrow().id() == nodeId;
     }

@@ -10,8 +10,9 @@ import org.apache.ratis.util.TimeDuration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends again until the time is over, however long an attempt takes: a refused connection fails at
- * once, an unreachable peer after seconds. For one request at a time.
+ * A retry policy that retries until a deadline instead of counting attempts, since a refused
+ * connection fails immediately but an unreachable peer takes seconds. It supports one request at a
+ * time.
  */
 final class RetryDeadline implements RetryPolicy {
     private static final TimeDuration PAUSE = TimeDuration.valueOf(100, TimeUnit.MILLISECONDS);
@@ -24,7 +25,9 @@ final class RetryDeadline implements RetryPolicy {
         this.untilNanos = clock.nanoTime();
     }
 
-    /** The request that follows may take so long, and the one attempt that is under way then. */
+    /**
+     * Sets the deadline for the next request. An attempt in progress at the deadline may finish.
+     */
     void begin(long millis) {
         untilNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     }

@@ -1,17 +1,17 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The carrier of metadata for two nodes and more: one group of Apache Ratis. Only this package
- * names Ratis.
+ * The metadata log for two or more nodes, based on one Apache Ratis group. No other package uses
+ * Ratis.
  *
  * <p>Imports {@code config}, {@code metadata}, {@code runtime}.
  *
  * <ul>
- *   <li>It promises what the local carrier does ({@code RatisMetadataLogTest}).
- *   <li>A single node becomes the first of a group, with what it has ({@code MetadataCarriersTest},
+ *   <li>It meets the same contract as the local log ({@code RatisMetadataLogTest}).
+ *   <li>A single node can found a group with its existing metadata ({@code MetadataCarriersTest},
  *       {@code RatisGroupTest}).
- *   <li>What was committed outlives any one node; a node that missed purged entries gets a snapshot
- *       ({@code RatisGroupTest}).
+ *   <li>Committed entries survive the loss of any one node, and a node that missed purged entries
+ *       receives a snapshot ({@code RatisGroupTest}).
  * </ul>
  */
 @NullMarked

@@ -17,7 +17,7 @@ import java.util.Map;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** What a plugin is handed. On the channel's loop. */
+/** The {@code Connection} that is passed to a plugin. Used on the channel's event loop. */
 final class AcceptedConnection implements Connection {
     private static final AttributeKey<AcceptedConnection> KEY =
             AttributeKey.valueOf(AcceptedConnection.class, "connection");
@@ -39,12 +39,12 @@ final class AcceptedConnection implements Connection {
         channel.attr(KEY).set(this);
     }
 
-    /** Null if no plugin was handed the channel yet. */
+    /** Returns the channel's connection, or null if the channel has not been passed to a plugin. */
     static @Nullable AcceptedConnection of(Channel channel) {
         return channel.attr(KEY).get();
     }
 
-    /** As lists of clients show it. */
+    /** Returns a snapshot of this connection for client listings. */
     Client client(String pluginId) {
         Principal known = principal;
         return new Client(
@@ -117,7 +117,7 @@ final class AcceptedConnection implements Connection {
         return arrival;
     }
 
-    /** The channel goes on to another plugin. */
+    /** Detaches this connection from its channel, which is handed over to another plugin. */
     void leave() {
         arrival.pending().done();
         channel.attr(KEY).set(null);

@@ -5,10 +5,10 @@ package io.mortise.kernel.listener;
 import io.netty.channel.Channel;
 
 /**
- * An accepted channel on its way to a plugin.
+ * An accepted channel that has yet to be passed to a plugin.
  *
- * @param listener by which it came
- * @param pending ends its first-frame time-out
+ * @param listener the name of the listener that accepted it
+ * @param pending the channel's first-frame timeout
  */
 record Arrival(
         Channel channel,
@@ -16,7 +16,7 @@ record Arrival(
         boolean encrypted,
         ReadBuffers buffers,
         FirstFrames.Pending pending) {
-    /** The same on its way to another plugin, which has a time-out of its own. */
+    /** Returns a copy for a handover to another plugin, with that plugin's first-frame timeout. */
     Arrival again(FirstFrames.Pending next) {
         return new Arrival(channel, listener, encrypted, buffers, next);
     }

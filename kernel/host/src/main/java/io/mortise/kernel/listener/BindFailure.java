@@ -8,7 +8,7 @@ import io.mortise.spi.RefusedException;
 import java.net.InetAddress;
 import java.util.List;
 
-/** What the system says about a bind, in words that name the line to change. */
+/** Converts bind errors into messages that name the setting to change. */
 final class BindFailure {
     private BindFailure() {}
 
@@ -32,8 +32,8 @@ final class BindFailure {
             return refused(
                     listener,
                     where
-                            + " needs more rights than the broker has: choose one above 1023 in"
-                            + " listeners."
+                            + " requires privileges that the broker does not have: choose one above"
+                            + " 1023 in listeners."
                             + listener
                             + ".port in mortise.yaml");
         }
@@ -52,7 +52,7 @@ final class BindFailure {
                 listener,
                 "'"
                         + host
-                        + "' is no address of this machine: change listeners."
+                        + "' is not an address of this machine: change listeners."
                         + listener
                         + ".bind in mortise.yaml");
     }

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 
-/** Says whether a listener may be open on an address. */
+/** Decides whether a listener may bind an address. */
 @FunctionalInterface
 public interface BindRule {
-    /** Null if it may; the refusal names the line to change. */
+    /** Returns null if the bind is allowed, or else a refusal that names the setting to change. */
     @Nullable Refusal check(String listener, InetAddress address);
 }

@@ -24,13 +24,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One run of a plugin that takes the connections of one listener. */
+/** Assigns the connections of one listener to one run of a plugin. */
 final class Claim {
     private static final Logger LOG = LoggerFactory.getLogger(Claim.class);
 
     /**
-     * The connections that a listener takes however full the heap is, so that consumers and
-     * operators get in: about one for each 256 KB of heap.
+     * The number of connections that a listener accepts even when the heap is full, so that
+     * consumers and operators can connect: about one for each 256 KB of heap.
      */
     private static final long CONNECTIONS_AT_FULL_HEAP = Runtime.getRuntime().maxMemory() >> 18;
 
@@ -44,16 +44,18 @@ final class Claim {
     private final Counter refused;
     private final List<Registration> shown = new ArrayList<>();
 
-    /** What a plugin asks for; it gets a claim on each listener of that protocol. */
+    /** A plugin's request to listen, which yields a claim on each listener of that protocol. */
     record Request(PluginListeners plugin, ListenerSpec spec, ConnectionAcceptor acceptor) {
-        /** Behind an HTTP request the protocol's own first bytes are not to be seen. */
+        /** Returns the detector. On a WebSocket listener the first bytes are HTTP, so it is ANY. */
         Detector detector(ListenerSettings settings) {
             return settings.webSocketOnly() ? Detector.ANY : spec.detector();
         }
     }
 
     /**
-     * @param port null if the listener is switched off
+     * Creates a claim and registers its metrics.
+     *
+     * @param port the listener's port, or null if the listener is disabled
      */
     Claim(
             Request request,
@@ -77,12 +79,12 @@ final class Claim {
         }
     }
 
-    /** Of the listener. */
+    /** Returns the listener's name. */
     String name() {
         return name;
     }
 
-    /** The name of the listener that the plugin asked for. */
+    /** Returns the listener name that the plugin requested, which identifies the protocol. */
     String protocol() {
         return request.spec().name();
     }
@@ -91,7 +93,7 @@ final class Claim {
         return settings;
     }
 
-    /** Null if the listener is switched off. */
+    /** Returns the listener's port, or null if the listener is disabled. */
     @Nullable Port port() {
         return port;
     }
@@ -100,7 +102,9 @@ final class Claim {
         return request.detector(settings);
     }
 
-    /** Whether it recognises nothing: it gets what the others on its port do not know. */
+    /**
+     * Returns true if this claim is the fallback for connections that no other detector matches.
+     */
     boolean takesAll() {
         return detector().equals(Detector.ANY);
     }
@@ -113,12 +117,12 @@ final class Claim {
         return firstFrames;
     }
 
-    /** It takes no more connections. */
+    /** Removes the claim's gauges when it stops accepting connections. */
     void release() {
         shown.forEach(Registration::close);
     }
 
-    /** Takes an accepted channel that is on no loop yet. On the accepting loop. */
+    /** Takes over an accepted channel that has no event loop yet. Called on the accepting loop. */
     void take(Channel channel, Entrance entrance) {
         if (!count(channel)) {
             channel.unsafe().closeForcibly();
@@ -129,9 +133,12 @@ final class Claim {
         plugin().adopt(channel);
     }
 
-    /** Counts a channel until it closes; false if there is no room for it. */
+    /**
+     * Counts a channel until it closes. Returns false if a connection or memory limit is reached.
+     */
     boolean count(Channel channel) {
-        // Not this claim in the listener below: a channel that moves on must not hold our plugin.
+        // The close listener must not capture this claim, or a handed-over channel leaks the
+        // plugin.
         AtomicInteger counted = open;
         String refusal = refusal(counted.incrementAndGet());
         if (refusal != null) {
@@ -146,7 +153,7 @@ final class Claim {
 
     private @Nullable String refusal(int connections) {
         if (connections > settings.maxConnections()) {
-            return "listener '" + name + "' has maxConnections already";
+            return "listener '" + name + "' has reached maxConnections";
         }
         Refusal refusal =
                 connections > CONNECTIONS_AT_FULL_HEAP
@@ -156,10 +163,10 @@ final class Claim {
     }
 
     /**
-     * Takes a counted channel from the loop that it is on.
+     * Moves a channel that is already counted from its current event loop to the plugin's.
      *
-     * @param waiting the context of its last handler, a {@link HeldBytes}
-     * @param arrived adds the handlers behind that one, on the plugin's loop
+     * @param waiting the context of the channel's last handler, a {@link HeldBytes}
+     * @param arrived adds the handlers after that one; runs on the plugin's event loop
      */
     void move(ChannelHandlerContext waiting, Runnable arrived) {
         var held = (HeldBytes) waiting.handler();
@@ -176,12 +183,12 @@ final class Claim {
         channel.deregister().addListener(left -> plugin().adopt(channel).addListener(adopted));
     }
 
-    /** Begins a channel's first-frame time-out. */
+    /** Starts a channel's first-frame timeout. */
     FirstFrames.Pending expect(Channel channel) {
         return firstFrames.add(channel);
     }
 
-    /** Gives the plugin a channel that is on its loop, after the WebSocket handshake if any. */
+    /** Passes a registered channel to the plugin, after the WebSocket handshake if there is one. */
     void begin(Arrival arrival) {
         ListenerSettings.WebSocket webSocket = settings.webSocket();
         if (webSocket != null && settings.webSocketOnly()) {
@@ -191,7 +198,7 @@ final class Claim {
         }
     }
 
-    /** Has the plugin add its handlers. */
+    /** Calls the plugin to add its handlers to the channel. */
     void open(Arrival arrival) {
         Channel channel = arrival.channel();
         if (!(Peers.of(channel) instanceof InetSocketAddress remote)) {
@@ -202,12 +209,15 @@ final class Claim {
             request.acceptor()
                     .accept(new AcceptedConnection(this, arrival, remote, clock.wallMillis()));
         } catch (RuntimeException | LinkageError bug) {
-            LOG.error("Plugin '{}' failed to accept a connection", plugin().id(), bug);
+            LOG.error(
+                    "Plugin '{}' failed to accept a connection; the connection is closed",
+                    plugin().id(),
+                    bug);
             channel.close();
         }
     }
 
-    /** Fills the pipeline when the channel has come to its loop. */
+    /** Initializes the pipeline once the channel is registered with its event loop. */
     private final class Opening extends ChannelInitializer<Channel> {
         private final Entrance entrance;
         private final ReadBuffers buffers;

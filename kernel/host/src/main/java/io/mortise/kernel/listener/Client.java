@@ -7,15 +7,15 @@ import io.mortise.spi.security.Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that is connected.
+ * A connected client.
  *
- * @param id of the connection, unique in this process
- * @param name as the client calls itself; empty if its protocol has not said
- * @param plugin id of the plugin that speaks with it
- * @param address host and port of the peer
- * @param principal null if it is not known
- * @param sinceMillis when it was accepted, in milliseconds since 1970
- * @param control to look at it and close it
+ * @param id the connection's id, unique in this process
+ * @param name the client's own name, or empty if its protocol has not reported one
+ * @param plugin the id of the plugin that serves the connection
+ * @param address the peer's host and port
+ * @param principal the client's principal, or null if unknown
+ * @param sinceMillis when the connection was accepted, in milliseconds since the epoch
+ * @param control inspects and closes the connection
  */
 public record Client(
         String id,

@@ -17,9 +17,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Asks the protocol of one connection about its client, on the connection's loop. Any thread. */
+/** Inspects or closes a client through its protocol handler, on its event loop. Thread-safe. */
 public final class ClientControl {
-    /** A client that reads nothing any more never gets the protocol's goodbye. */
+    /** The timeout for a graceful disconnect, which never completes if the client does not read. */
     private static final int GOODBYE_SECONDS = 2;
 
     private static final Activity UNKNOWN = new Activity(List.of(), 0, Map.of(), null);
@@ -30,7 +30,7 @@ public final class ClientControl {
         this.channel = channel;
     }
 
-    /** What the client does; nothing if its protocol does not say, or it is gone. */
+    /** Returns the client's activity, which is empty if it is unreported or the client is gone. */
     public CompletionStage<Activity> activity() {
         try {
             return CompletableFuture.supplyAsync(
@@ -47,8 +47,8 @@ public final class ClientControl {
     /**
      * Closes the connection.
      *
-     * @param reason told to the client if its protocol can, and to the log
-     * @return completes when the socket is closed
+     * @param reason the reason, which is logged and, if the protocol allows, sent to the client
+     * @return a stage that completes when the socket is closed
      */
     public CompletionStage<Void> close(String reason) {
         var closed = new CompletableFuture<Void>();

@@ -7,20 +7,24 @@ import io.netty.channel.Channel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says why the kernel closes a connection, in the log that the protocols tell their reasons to. */
+/**
+ * Logs why the kernel closes a connection, to the logger that protocols use for the same purpose.
+ */
 final class Closings {
     private static final Logger CONNECTIONS = LoggerFactory.getLogger("io.mortise.connections");
 
     private Closings() {}
 
     /**
-     * @param why without control characters
+     * Logs the reason for closing a channel.
+     *
+     * @param why the reason, which must not contain control characters
      */
     static void tell(Channel channel, String why) {
         CONNECTIONS.debug("client at {} closed: {}", Peers.of(channel), why);
     }
 
-    /** A client's text as it may stand in a reason. */
+    /** Replaces all but printable ASCII characters in a client's text, so that it can be logged. */
     static String printable(String text) {
         return text.replaceAll("[^ -~]", "?");
     }

@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetSocketAddress;
 
 /**
- * What stands before every protocol of a port: a PROXY header, then TLS.
+ * The layers that precede every protocol on a port: a PROXY header, then TLS.
  *
- * @param proxies null if no header is expected
- * @param certificate null for plain connections
+ * @param proxies the trusted proxies, or null if no PROXY header is expected
+ * @param certificate the server certificate, or null for plaintext connections
  */
 record Entrance(
         ListenerSettings.@Nullable Proxies proxies, @Nullable ServerCertificate certificate) {
     /**
-     * Reads the TLS files.
+     * Creates the entrance and loads its TLS files.
      *
-     * @throws io.mortise.spi.RefusedException they cannot be used
+     * @throws io.mortise.spi.RefusedException if the TLS files are unreadable or invalid
      */
     static Entrance of(String listener, ListenerSettings settings) {
         ListenerSettings.Tls tls = settings.tls();
@@ -31,7 +31,7 @@ record Entrance(
         return certificate != null;
     }
 
-    /** Whether the peer of the socket may connect: where proxies are named, nobody else may. */
+    /** Returns true if the peer may connect. If proxies are configured, only they may connect. */
     boolean admits(Channel channel) {
         return proxies == null
                 || (channel.remoteAddress() instanceof InetSocketAddress peer
@@ -39,9 +39,9 @@ record Entrance(
     }
 
     /**
-     * Adds its handlers. On the channel's loop.
+     * Adds the PROXY and TLS handlers. Called on the channel's event loop.
      *
-     * @param next adds those behind them, as soon as the peer is known
+     * @param next adds the subsequent handlers, as soon as the client's address is known
      */
     void enter(Channel channel, Runnable next) {
         if (proxies == null) {

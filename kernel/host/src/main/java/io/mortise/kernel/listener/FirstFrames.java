@@ -15,9 +15,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Connections of one listener that have not said anything whole yet, oldest first. All have the
- * same time-out, so a coarse sweep looks at the head only; a timer per connection would cost more
- * than the connection. Only the client's silence counts: a busy broker cuts nobody off.
+ * Closes the connections of one listener that do not send a complete first frame in time. All have
+ * the same timeout and are queued oldest first, so a periodic sweep checks only the head; a timer
+ * per connection would cost more than the connection. Only delays of the client count, so a busy
+ * broker does not close connections.
  */
 final class FirstFrames {
     private final Clock clock;
@@ -31,7 +32,7 @@ final class FirstFrames {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /** A connection that still has to prove itself; forgets its channel when it has. */
+    /** A connection that is not yet established. Drops the channel reference once it is. */
     static final class Pending {
         private volatile long deadlineNanos;
         private volatile @Nullable Channel channel;
@@ -60,7 +61,7 @@ final class FirstFrames {
         return pending;
     }
 
-    /** Looks at what is overdue; one caller at a time. */
+    /** Checks the connections whose deadline has passed. Must not be called concurrently. */
     void sweep() {
         long now = clock.nanoTime();
         for (Pending head = oldestFirst.peek(); head != null; head = oldestFirst.peek()) {
@@ -75,7 +76,7 @@ final class FirstFrames {
         }
     }
 
-    /** What the client sent may wait for its loop, which reads before it runs a task it delays. */
+    /** Delays the check, so that the event loop first reads any bytes that have already arrived. */
     private void judgeBehindReads(Pending late, Channel channel) {
         EventLoop loop = channel.eventLoop();
         Runnable judge = () -> judge(late, channel);
@@ -86,14 +87,14 @@ final class FirstFrames {
         }
     }
 
-    /** A plugin that does not read is at work on what the client has sent. */
+    /** Closes the connection, unless the plugin extended the timeout or paused reading. */
     private void judge(Pending late, Channel channel) {
         if (late.channel == null) {
             return;
         }
         if (channel.config().isAutoRead() && !late.extended) {
             overdue.add(1);
-            Closings.tell(channel, "nothing whole and good came in time");
+            Closings.tell(channel, "no complete, valid first frame arrived in time");
             channel.close();
         } else {
             late.extended = false;

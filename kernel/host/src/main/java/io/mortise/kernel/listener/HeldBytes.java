@@ -9,12 +9,12 @@ import io.netty.util.ReferenceCountUtil;
 
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what a connection has sent until the plugin that it goes to has added its handlers. */
+/** Buffers a connection's inbound bytes until the target plugin has added its handlers. */
 class HeldBytes extends ChannelInboundHandlerAdapter {
     private @Nullable ByteBuf held;
     private boolean ended;
 
-    /** Null if nothing has come. */
+    /** Returns the buffered bytes, or null if none have arrived. */
     final @Nullable ByteBuf held() {
         return held;
     }
@@ -22,7 +22,7 @@ class HeldBytes extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (!(message instanceof ByteBuf bytes)) {
-            ReferenceCountUtil.release(message); // the end of the HTTP request that led here
+            ReferenceCountUtil.release(message); // The end of the HTTP upgrade request.
         } else if (held == null) {
             held = bytes;
         } else {
@@ -31,16 +31,17 @@ class HeldBytes extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Leaves the pipeline: the handlers behind it see a fresh connection with these bytes.
+     * Removes this handler. The following handlers see a new connection with the buffered bytes.
      *
-     * @param next adds them; not run if the connection has ended, of which they would never hear
+     * @param next adds those handlers; it is not run if the connection has closed, because they
+     *     would never be notified of the close
      */
     final void passOn(ChannelHandlerContext ctx, Runnable next) {
         if (ended) {
             return;
         }
         next.run();
-        ctx.channel().config().setAutoRead(true); // first: the plugin may stop it again
+        ctx.channel().config().setAutoRead(true); // First, as the plugin may disable it again.
         ctx.fireChannelActive();
         ByteBuf bytes = held;
         held = null;
@@ -51,7 +52,7 @@ class HeldBytes extends ChannelInboundHandlerAdapter {
         ctx.pipeline().remove(this);
     }
 
-    /** The connection goes nowhere. */
+    /** Releases the buffered bytes and prevents a later handover. */
     final void forget() {
         ended = true;
         if (held != null) {

@@ -15,10 +15,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes connections so that the peer can read what it was told last. Closing a socket that has
- * bytes to read, or gets some, sends a reset, and the peer's system forgets what was not read yet.
- * So the output ends first, and what still comes is thrown away: until the peer closes too, has
- * sent too much, or a moment has passed. The plugin's handlers see the end at once.
+ * Closes connections so that the peer can still read the last response. Closing a socket that has
+ * or later receives unread bytes sends a TCP reset, and the peer then discards its unread data.
+ * This handler therefore shuts down the output first, and discards input until the peer closes, a
+ * byte limit is exceeded, or a timeout expires. The plugin's handlers see the close immediately.
  */
 @Sharable
 final class LingeringClose extends ChannelOutboundHandlerAdapter {
@@ -63,7 +63,7 @@ final class LingeringClose extends ChannelOutboundHandlerAdapter {
         ctx.read();
     }
 
-    /** Stands before all others and takes what still comes. */
+    /** The first handler in the pipeline of a closing connection. It discards all input. */
     private static final class Rest extends ChannelInboundHandlerAdapter {
         private final ChannelHandlerContext behind;
         private int bytes;
@@ -73,7 +73,7 @@ final class LingeringClose extends ChannelOutboundHandlerAdapter {
             this.behind = behind;
         }
 
-        /** The handlers hear of the end once, whichever comes first: this one's or the socket's. */
+        /** Fires channelInactive once, when lingering starts or the socket closes. */
         void tell() {
             if (!told) {
                 told = true;
@@ -93,7 +93,7 @@ final class LingeringClose extends ChannelOutboundHandlerAdapter {
             if (bytes > MOST_BYTES) {
                 ctx.close();
             } else {
-                ctx.read(); // whether the plugin had stopped reading or not
+                ctx.read(); // Read even if the plugin had paused reading.
             }
         }
 
@@ -104,17 +104,17 @@ final class LingeringClose extends ChannelOutboundHandlerAdapter {
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-            // nothing is written any more
+            // Ignored, because nothing more is written.
         }
 
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            // of the end itself
+            // Ignored, because these events are caused by the shutdown itself.
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            ctx.close(); // a reset, most likely: nobody reads any more
+            ctx.close(); // Most likely a reset, so the peer is no longer reading.
         }
     }
 }

@@ -8,7 +8,7 @@ import io.mortise.spi.plugin.Metrics.Counter;
 
 import java.util.function.IntSupplier;
 
-/** What is counted about sockets and loops. */
+/** The metrics of listeners and event loops. */
 final class ListenerMetrics {
     private final Metrics metrics;
     private final Counter overdue;
@@ -26,17 +26,17 @@ final class ListenerMetrics {
                         "Event loops that did not come back for 100 ms");
     }
 
-    /** Connections closed without a whole frame. */
+    /** Counts connections closed by the first-frame timeout. */
     Counter overdue() {
         return overdue;
     }
 
-    /** Loops seen stuck. */
+    /** Counts event loop stalls. */
     Counter stalls() {
         return stalls;
     }
 
-    /** Connections closed because there were too many. */
+    /** Counts connections refused because of the connection limit or a full heap. */
     Counter refused(String listener) {
         return metrics.counter(
                 "mortise_listener_refused_total",
@@ -46,7 +46,7 @@ final class ListenerMetrics {
                 listener);
     }
 
-    /** Shows when the certificate of a listener expires. */
+    /** Registers a gauge for the expiry time of a listener's certificate. */
     Registration expiry(String listener, ServerCertificate certificate) {
         return metrics.gauge(
                 "mortise_listener_certificate_expiry_seconds",
@@ -56,7 +56,7 @@ final class ListenerMetrics {
                 listener);
     }
 
-    /** Shows the open connections of a listener. */
+    /** Registers a gauge for a listener's open connections. */
     Registration connections(String listener, IntSupplier open) {
         return metrics.gauge(
                 "mortise_listener_connections",

@@ -10,17 +10,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A listener as mortise.yaml has it below {@code listeners:}.
+ * The settings of one listener, from {@code listeners:} in mortise.yaml.
  *
- * @param addresses to bind; of the two loopback addresses, one that the machine lacks is skipped.
- *     None: the listener is switched off
- * @param port 0 for any free one, -1 for the default of the protocol
- * @param tls null for plain connections
- * @param maxConnections connections at once; one more is closed as it comes
- * @param advertisedHost what clients are told, or null for the first address
- * @param advertisedPort what clients are told, or 0 for the port bound
- * @param webSocket null for none
- * @param proxies null if connections begin with no PROXY header
+ * @param addresses the addresses to bind, or none if the listener is disabled; the IPv6 loopback
+ *     address is skipped if the machine lacks it
+ * @param port the port, 0 for any free port, or -1 for the protocol's default
+ * @param tls the TLS settings, or null for plaintext connections
+ * @param maxConnections the maximum number of open connections; others are closed on accept
+ * @param advertisedHost the host advertised to clients, or null for the first address
+ * @param advertisedPort the port advertised to clients, or 0 for the bound port
+ * @param webSocket the WebSocket settings, or null if WebSocket is off
+ * @param proxies the trusted proxies, or null if no PROXY header is expected
  */
 public record ListenerSettings(
         List<String> addresses,
@@ -31,10 +31,10 @@ public record ListenerSettings(
         int advertisedPort,
         @Nullable WebSocket webSocket,
         @Nullable Proxies proxies) {
-    /** Connections at once where nothing else is configured. */
+    /** The default maximum number of open connections. */
     public static final int MAX_CONNECTIONS = 100_000;
 
-    /** Both loopback addresses, the protocol's port. */
+    /** The defaults: both loopback addresses and the protocol's default port. */
     public static final ListenerSettings DEFAULT =
             new ListenerSettings(List.of("127.0.0.1", "::1"), -1, null, MAX_CONNECTIONS, null, 0);
 
@@ -42,11 +42,11 @@ public record ListenerSettings(
         addresses = List.copyOf(addresses);
         if (port < -1 || port > 65_535 || maxConnections < 1) {
             throw new IllegalArgumentException(
-                    "a listener needs a port up to 65535 and room for a connection");
+                    "a listener needs a port up to 65535 and maxConnections of at least 1");
         }
     }
 
-    /** Without WebSocket and PROXY protocol. */
+    /** Creates settings without WebSocket or the PROXY protocol. */
     public ListenerSettings(
             List<String> addresses,
             int port,
@@ -57,7 +57,7 @@ public record ListenerSettings(
         this(addresses, port, tls, maxConnections, advertisedHost, advertisedPort, null, null);
     }
 
-    /** The same on another port. */
+    /** Returns a copy with another port. */
     public ListenerSettings withPort(int newPort) {
         return new ListenerSettings(
                 addresses,
@@ -84,20 +84,21 @@ public record ListenerSettings(
     }
 
     /**
-     * TLS for a listener.
+     * The TLS settings of a listener.
      *
-     * @param files reads them as they are now; may block, and throws {@link
-     *     io.mortise.spi.RefusedException} if one cannot be read. Equal for the same files
-     * @param requireClientCertificate whether a client without one is refused
+     * @param files reads the current contents of the files; it may block, and throws {@link
+     *     io.mortise.spi.RefusedException} if one is unreadable. Suppliers for the same files are
+     *     equal
+     * @param requireClientCertificate whether a client without a certificate is refused
      */
     public record Tls(Supplier<Pem> files, boolean requireClientCertificate) {}
 
     /**
-     * What the PEM files of a listener hold.
+     * The contents of a listener's PEM files.
      *
-     * @param certificate chain, the server's own first
-     * @param key not encrypted
-     * @param clients authorities whose certificates clients may show, or null if none are asked for
+     * @param certificate the certificate chain, starting with the server's certificate
+     * @param key the unencrypted private key
+     * @param clients the authorities trusted for client certificates, or null to request none
      */
     public record Pem(String certificate, String key, @Nullable String clients) {
         @Override
@@ -107,31 +108,30 @@ public record ListenerSettings(
     }
 
     /**
-     * MQTT over WebSocket.
+     * The settings for MQTT over WebSocket.
      *
-     * @param path null for every one
-     * @param origins of the web pages that may connect, in lower case, or {@code *}; null if none
-     *     are named
-     * @param anonymous whether the broker lets in clients without credentials
+     * @param path the request path, or null for any path
+     * @param origins the allowed origins in lower case, or {@code *}; null if none are configured
+     * @param anonymous whether the broker accepts clients without credentials
      */
     public record WebSocket(
             Mode mode, @Nullable String path, @Nullable List<String> origins, boolean anonymous) {
-        /** What else the listener speaks. */
+        /** Which other traffic the listener accepts. */
         public enum Mode {
-            /** Nothing else. */
+            /** WebSocket connections only. */
             ONLY,
-            /** HTTP, whose plugin hands over the connections that ask for the path. */
+            /** Also HTTP, whose plugin hands over the connections that request the path. */
             BESIDE_HTTP,
-            /** The same, but only for clients that a listener of MQTT would let in, too. */
+            /** Like BESIDE_HTTP, but only for clients that an MQTT listener would also accept. */
             WHERE_MQTT_IS
         }
     }
 
     /**
-     * Who connects in the name of clients, and says so with a PROXY header.
+     * The proxies that connect on behalf of clients and send a PROXY header.
      *
-     * @param from as it is written in the configuration
-     * @param trusted whether an address is among these
+     * @param from the addresses and networks as written in the configuration
+     * @param trusted tests whether an address is one of them
      */
     public record Proxies(List<String> from, Predicate<InetAddress> trusted) {}
 }

@@ -39,8 +39,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * All sockets of the broker. They belong to the kernel, not to plugins: a new version of a plugin
- * takes over a port without closing it. Any thread.
+ * Owns all listening sockets of the broker. They belong to the kernel so that a new version of a
+ * plugin can take over a port without closing it. Thread-safe.
  */
 public final class Listeners implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
@@ -63,18 +63,22 @@ public final class Listeners implements AutoCloseable {
     private final Map<String, Port> byListener = new TreeMap<>();
     private final Set<PluginListeners> runs = ConcurrentHashMap.newKeySet();
 
-    /** Oldest first; read by event loops, which must not wait for this object's lock. */
+    /**
+     * All claims, oldest first. Read by event loops, which must not wait for this object's lock.
+     */
     private final List<Claim> claims = new CopyOnWriteArrayList<>();
 
-    /** Read for every metadata request of a client; replaced when a listener comes or goes. */
+    /** Read for every client metadata request, and replaced when a listener opens or closes. */
     private volatile List<Endpoint> endpoints = List.of();
 
     private volatile MemoryBudget memory = MemoryBudget.UNLIMITED;
 
     /**
-     * @param settings gets the name that a plugin asks for; gives all listeners of that protocol by
-     *     their names, the one of that very name among them
-     * @param rule asked before each bind
+     * Creates the registry and starts its periodic tasks.
+     *
+     * @param settings maps the listener name that a plugin requests to all listeners of that
+     *     protocol by name, including the requested one
+     * @param rule checked before each bind
      */
     public Listeners(
             Function<String, Map<String, ListenerSettings>> settings,
@@ -93,10 +97,10 @@ public final class Listeners implements AutoCloseable {
     }
 
     /**
-     * Room for one run of a plugin.
+     * Creates the listener scope for one run of a plugin.
      *
-     * @param loops event loops it gets
-     * @param loader context loader of their threads
+     * @param loops the number of event loops
+     * @param loader the context class loader of the event loop threads
      */
     public PluginListeners open(String pluginId, int loops, ClassLoader loader) {
         var opened = new PluginListeners(this, pluginId, loops, loader);
@@ -104,12 +108,14 @@ public final class Listeners implements AutoCloseable {
         return opened;
     }
 
-    /** Shows every client that is connected now, in no order. */
+    /** Visits every connected client, in no particular order. */
     public void eachClient(Consumer<Client> visitor) {
         runs.forEach(run -> run.eachClient(visitor));
     }
 
-    /** From now on, listeners take fewer connections while the heap is full. */
+    /**
+     * Sets the memory budget, by which listeners accept fewer connections while the heap is full.
+     */
     public void limitBy(MemoryBudget budget) {
         memory = budget;
     }
@@ -118,17 +124,19 @@ public final class Listeners implements AutoCloseable {
         return memory;
     }
 
-    /** Shows every open channel, in no order. */
+    /** Visits every open channel, in no particular order. */
     void eachChannel(Consumer<Channel> visitor) {
         runs.forEach(run -> run.eachChannel(visitor));
     }
 
-    /** A run of a plugin has ended. */
+    /** Unregisters a plugin run that has ended. */
     void ended(PluginListeners run) {
         runs.remove(run);
     }
 
-    /** Keeps a plugin's sockets open, and connections waiting in them, while none of it runs. */
+    /**
+     * Keeps a plugin's sockets open while no version of it runs. New connections wait meanwhile.
+     */
     public synchronized Registration hold(String pluginId) {
         List<Port> held = new ArrayList<>();
         for (Port port : List.copyOf(byListener.values())) {
@@ -140,7 +148,7 @@ public final class Listeners implements AutoCloseable {
         return () -> release(pluginId, held);
     }
 
-    /** Where clients reach each open listener. */
+    /** Returns the advertised address of each open listener. */
     public List<Endpoint> endpoints() {
         return endpoints;
     }
@@ -154,7 +162,7 @@ public final class Listeners implements AutoCloseable {
                 .orElse(listener);
     }
 
-    /** Names of the open listeners that other machines can reach. */
+    /** Returns the names of the open listeners that are bound to a non-loopback address. */
     public synchronized List<String> beyondLoopback() {
         var names = new ArrayList<String>();
         byListener.forEach(
@@ -169,12 +177,12 @@ public final class Listeners implements AutoCloseable {
         return names;
     }
 
-    /** Loops seen stuck since start. */
+    /** Returns the number of event loop stalls since startup. */
     public long stalls() {
         return watchdog.stalls();
     }
 
-    /** Closes every socket; connections stay until their plugins end. */
+    /** Closes all listening sockets. Connections stay open until their plugins stop. */
     @Override
     public void close() {
         sweeping.close();
@@ -197,12 +205,12 @@ public final class Listeners implements AutoCloseable {
         return watchdog.watch(pluginId, group, channels);
     }
 
-    /** The claims on all listeners of a protocol, the newest first. */
+    /** Returns the claims on all listeners of a protocol, newest first. */
     List<Claim> claimsOf(String protocol) {
         return claims.stream().filter(it -> it.protocol().equals(protocol)).toList().reversed();
     }
 
-    /** Gives all listeners of a protocol to one run of a plugin, or none of them. */
+    /** Claims all listeners of a protocol for one run of a plugin, or none if one fails. */
     synchronized Registration claim(Claim.Request request) {
         List<Claim> made = new ArrayList<>();
         try {
@@ -215,7 +223,7 @@ public final class Listeners implements AutoCloseable {
         return () -> unclaim(made);
     }
 
-    /** Opens the listener's port if need be. */
+    /** Claims one listener, and opens its port if necessary. */
     private Claim claim(Claim.Request request, String name, ListenerSettings wanted) {
         refuseForeign(request.plugin(), name);
         Port port = null;
@@ -260,7 +268,7 @@ public final class Listeners implements AutoCloseable {
             Port port = owner.getValue();
             if (PortSharing.overlap(wanted, port.settings()) && port.closeSecond(number)) {
                 LOG.info(
-                        "Listener '{}' leaves its second port {} to listener '{}'",
+                        "Listener '{}' gives up its second port {} to listener '{}'",
                         owner.getKey(),
                         number,
                         name);
@@ -342,7 +350,11 @@ public final class Listeners implements AutoCloseable {
             if (address instanceof Inet6Address
                     && address.isLoopbackAddress()
                     && !BindFailure.inUse(failed)) {
-                LOG.info("This machine has no {}: listener '{}' is not on it", address, name);
+                LOG.info(
+                        "Address {} is not available on this machine, so listener '{}' does not"
+                                + " bind it",
+                        address,
+                        name);
                 return false;
             }
             throw BindFailure.refusal(name, address, number, failed);
@@ -358,9 +370,9 @@ public final class Listeners implements AutoCloseable {
     }
 
     /**
-     * Checks the TLS files of a listener without opening it.
+     * Validates the TLS files of a listener without opening it.
      *
-     * @throws RefusedException they cannot be used
+     * @throws RefusedException if the files are unreadable or invalid
      */
     public static void check(String name, ListenerSettings wanted) {
         Entrance.of(name, wanted);
@@ -433,7 +445,7 @@ public final class Listeners implements AutoCloseable {
         }
     }
 
-    /** A wildcard is no address to go to. */
+    /** Returns the host to advertise. A wildcard address is replaced by the machine's host name. */
     private static String host(InetSocketAddress bound) {
         if (!bound.getAddress().isAnyLocalAddress()) {
             return bound.getAddress().getHostAddress();

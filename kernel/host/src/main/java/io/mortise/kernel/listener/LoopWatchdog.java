@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Names an event loop that does not come back: it stalls every connection on it. Each {@link #tick}
- * asks the loops that have connections for a sign of life.
+ * Logs event loops that are blocked, which stalls all their connections. Each {@link #tick} submits
+ * a probe task to the loops of plugins that have connections.
  */
 final class LoopWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(LoopWatchdog.class);
@@ -44,9 +44,9 @@ final class LoopWatchdog {
     }
 
     /**
-     * Watches the loops of a group.
+     * Watches the event loops of a group.
      *
-     * @param connections nothing is asked while it is empty
+     * @param connections the group's connections; no probes are sent while it is empty
      */
     Registration watch(String pluginId, EventLoopGroup group, Collection<?> connections) {
         List<Watched> added = new java.util.ArrayList<>();
@@ -59,12 +59,12 @@ final class LoopWatchdog {
         return () -> watched.removeAll(added);
     }
 
-    /** Stalls seen so far. */
+    /** Returns the number of stalls detected so far. */
     long stalls() {
         return stalls.value();
     }
 
-    /** One caller at a time, a few times a second. */
+    /** Checks all loops. Called a few times per second, and never concurrently. */
     void tick() {
         long now = clock.nanoTime();
         boolean late = now - lastTickNanos > 3 * STUCK_NANOS;
@@ -84,7 +84,7 @@ final class LoopWatchdog {
         return false;
     }
 
-    /** One loop. Its fields belong to the ticking thread, but for {@code alive}. */
+    /** One watched loop. Only the ticking thread uses its fields, except for {@code alive}. */
     private final class Watched {
         private final String pluginId;
         private final SingleThreadEventExecutor loop;
@@ -100,7 +100,9 @@ final class LoopWatchdog {
         }
 
         /**
-         * @param late this look came late itself, so the machine was stuck and not the loop
+         * Probes the loop, or reports it if the previous probe is overdue.
+         *
+         * @param late true if this tick was itself late, so the whole process stalled, not the loop
          */
         void check(long now, boolean late) {
             long sinceNanos = now - askedNanos;
@@ -126,7 +128,7 @@ final class LoopWatchdog {
             var thread = loop.threadProperties();
             StackTraceElement[] stack = thread.stackTrace();
             if (stack.length == 0 || WAITS.contains(stack[0].getMethodName())) {
-                return; // about to look, but the machine has no core for it
+                return; // The loop is not blocked, but is waiting for a CPU.
             }
             reported = true;
             stalls.add(1);
@@ -135,11 +137,11 @@ final class LoopWatchdog {
                             .limit(5)
                             .map(StackTraceElement::toString)
                             .collect(Collectors.joining(" < "));
-            // A class that is needed for the first time stalls the loop too, but mends itself.
+            // Loading a class for the first time also stalls the loop, but only once.
             LOG.atLevel(loading(stack) ? Level.INFO : Level.WARN)
                     .log(
-                            "Event loop '{}' of plugin '{}' is stuck for {} ms; every connection on"
-                                    + " it waits; it is in {}",
+                            "Event loop '{}' of plugin '{}' is stuck for {} ms, which delays all"
+                                    + " its connections; stack: {}",
                             thread.name(),
                             pluginId,
                             TimeUnit.NANOSECONDS.toMillis(nanos),
@@ -150,7 +152,7 @@ final class LoopWatchdog {
             if (reported) {
                 reported = false;
                 LOG.info(
-                        "Event loop '{}' of plugin '{}' goes on after {} ms",
+                        "Event loop '{}' of plugin '{}' resumed after {} ms",
                         loop.threadProperties().name(),
                         pluginId,
                         TimeUnit.NANOSECONDS.toMillis(nanos));

@@ -11,15 +11,17 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Which web pages may open a WebSocket. A browser lets every page connect to every host, localhost
- * included, and only tells the server the page's origin (RFC 6455, section 10.2).
+ * Decides which web pages may open a WebSocket. Browsers let any page connect to any host,
+ * including localhost, and only report the page's origin to the server (RFC 6455, section 10.2).
  */
 final class Origins {
     private Origins() {}
 
     /**
-     * @param origin the header; null from a client that is no browser
-     * @param host the header
+     * Returns true if a request with these headers may open a WebSocket.
+     *
+     * @param origin the Origin header, or null if the client is not a browser
+     * @param host the Host header, or null
      */
     static boolean allow(WebSocket settings, @Nullable String origin, @Nullable String host) {
         if (origin == null) {
@@ -28,8 +30,8 @@ final class Origins {
         String page = withoutUsualPort(origin.toLowerCase(Locale.ROOT));
         int scheme = page.indexOf("://");
         String authority = scheme < 0 ? "" : page.substring(scheme + 3);
-        // That a page has our Host proves nothing: its DNS name may have been rebound to this
-        // machine. So it must run here, or have to log in.
+        // An origin that matches Host proves nothing, because of DNS rebinding. The page must
+        // therefore come from this machine, or the broker must require a login.
         boolean harmless = !settings.anonymous() || isThisMachine(authority);
         List<String> named = settings.origins();
         if (named == null) {
@@ -43,9 +45,9 @@ final class Origins {
     }
 
     /**
-     * Asks no DNS.
+     * Returns true for localhost names and loopback addresses, without a DNS lookup.
      *
-     * @param authority a name or an address, with or without a port
+     * @param authority a host name or address, with an optional port
      */
     static boolean isThisMachine(String authority) {
         String host = authority.replaceFirst("^(\\[.*]|[^:]*):[0-9]+$", "$1");

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 
-/** Who is at the other end of a connection: the socket's peer, or the client that a proxy named. */
+/** Tracks a connection's client address: the socket's peer, or the address in a PROXY header. */
 final class Peers {
     private static final AttributeKey<InetSocketAddress> CLIENT =
             AttributeKey.valueOf(Peers.class, "client");
@@ -21,7 +21,7 @@ final class Peers {
         channel.attr(CLIENT).set(client);
     }
 
-    /** Null if the socket was reset before anybody asked. */
+    /** Returns the client's address, or null if the socket was reset before it was first read. */
     static @Nullable SocketAddress of(Channel channel) {
         return channel.hasAttr(CLIENT) ? channel.attr(CLIENT).get() : channel.remoteAddress();
     }

@@ -22,9 +22,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Certificates and keys out of PEM text (RFC 7468). Netty's reader overlooks a block that is cut
- * off, and knows keys in PKCS#8 only, while cert-manager writes PKCS#1 and SEC 1. Throws {@link
- * IllegalArgumentException} with the rest of a sentence that begins "the file".
+ * Parses certificates and keys from PEM text (RFC 7468). Netty's reader ignores truncated blocks
+ * and supports only PKCS#8 keys, while cert-manager writes PKCS#1 and SEC 1. Errors are thrown as
+ * {@link IllegalArgumentException}, whose message continues a sentence that begins "the file".
  */
 final class Pems {
     private static final Pattern BEGIN = Pattern.compile("-+BEGIN ([A-Z0-9 ]+)-+");
@@ -34,7 +34,7 @@ final class Pems {
 
     private Pems() {}
 
-    /** At least one, in the file's order. */
+    /** Returns the certificates in file order. Throws if there is none. */
     static X509Certificate[] certificates(String pem) {
         List<X509Certificate> found = new ArrayList<>();
         try {
@@ -50,7 +50,7 @@ final class Pems {
         return found.toArray(X509Certificate[]::new);
     }
 
-    /** The first private key, which must be that of {@code certificate}. */
+    /** Returns the first private key, which must match {@code certificate}. */
     static PrivateKey key(String pem, X509Certificate certificate) {
         Block block = blocks(pem, "PRIVATE KEY").getFirst();
         if (block.label().startsWith("ENCRYPTED") || block.text().contains("Proc-Type:")) {
@@ -91,7 +91,7 @@ final class Pems {
         return signature.verify(signed);
     }
 
-    /** PKCS#8 is a bare key behind the AlgorithmIdentifier that its public key begins with. */
+    /** Wraps a PKCS#1 or SEC 1 key in PKCS#8, using the public key's AlgorithmIdentifier. */
     private static byte[] pkcs8(byte[] bareKey, PublicKey known) {
         byte[] info = known.getEncoded();
         int from = content(info, 0);
@@ -99,7 +99,7 @@ final class Pems {
         return der(SEQUENCE, VERSION_0, algorithm, der(OCTET_STRING, bareKey));
     }
 
-    /** Where the content of the DER value at {@code at} begins. */
+    /** Returns the index at which the content of the DER value at {@code at} begins. */
     private static int content(byte[] der, int at) {
         return at + 2 + (der[at + 1] < 0 ? der[at + 1] & 0x7F : 0);
     }
@@ -129,7 +129,7 @@ final class Pems {
         return out.toByteArray();
     }
 
-    /** Those whose label ends with {@code kind}; at least one. */
+    /** Returns the blocks whose label ends with {@code kind}. Throws if there is none. */
     private static List<Block> blocks(String pem, String kind) {
         List<Block> blocks = new ArrayList<>();
         Matcher begin = BEGIN.matcher(pem);

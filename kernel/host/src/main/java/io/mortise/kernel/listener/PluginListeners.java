@@ -26,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Listeners, connections and event loops of one run of a plugin: they end with it. The loops are
- * made at the first listener.
+ * The listeners, connections and event loops of one run of a plugin, which are closed when the run
+ * ends. The event loops are created with the first listener.
  */
 public final class PluginListeners implements Registration {
     private static final Logger LOG = LoggerFactory.getLogger(PluginListeners.class);
@@ -71,7 +71,7 @@ public final class PluginListeners implements Registration {
         return claim;
     }
 
-    /** Shows every client that is connected now. */
+    /** Visits every client that is connected to this plugin. */
     void eachClient(Consumer<Client> visitor) {
         for (Channel channel : channels) {
             AcceptedConnection connection = AcceptedConnection.of(channel);
@@ -85,12 +85,12 @@ public final class PluginListeners implements Registration {
         channels.forEach(visitor);
     }
 
-    /** Connections open now. */
+    /** Returns the number of open connections. */
     public int connections() {
         return channels.size();
     }
 
-    /** Takes no more connections; those that are open stay. */
+    /** Stops accepting connections. Existing connections stay open. */
     public void stopListening() {
         List<Registration> closing;
         synchronized (this) {
@@ -100,12 +100,12 @@ public final class PluginListeners implements Registration {
         closing.reversed().forEach(Registration::close);
     }
 
-    /** Closes what is still open, whatever the plugin thinks of it. */
+    /** Closes all remaining connections without the plugin's cooperation. */
     public void closeConnections() {
         channels.close().awaitUninterruptibly(2, TimeUnit.SECONDS);
     }
 
-    /** Ends listeners, connections and loops; when this returns, the threads are gone. */
+    /** Closes the listeners, connections and event loops, and waits for the loop threads to end. */
     @Override
     public void close() {
         EventLoopGroup ending;
@@ -146,7 +146,7 @@ public final class PluginListeners implements Registration {
                         });
     }
 
-    /** A channel goes on to another plugin, and does not end with this one. */
+    /** Releases a channel that is handed over, so that it is not closed with this plugin. */
     void disown(Channel channel) {
         channels.remove(channel);
     }
@@ -155,7 +155,10 @@ public final class PluginListeners implements Registration {
         try {
             for (Thread thread : threads.made()) {
                 if (!thread.join(Duration.ofSeconds(5))) {
-                    LOG.warn("Thread '{}' does not end", thread.getName());
+                    LOG.warn(
+                            "Event loop thread '{}' did not end in time and may keep its plugin's"
+                                    + " classes in memory",
+                            thread.getName());
                 }
             }
         } catch (InterruptedException interrupted) {

@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The sockets of one port, on one address or several, and who takes what they accept. Changed under
- * the lock of {@link Listeners}; read on the accepting loop.
+ * The listening sockets of one port, on one or more addresses, and the claims that receive their
+ * connections. Modified under the lock of {@link Listeners} and read on the accepting loop.
  */
 final class Port {
     private final Transport transport;
@@ -36,7 +36,7 @@ final class Port {
     private final List<Claim> claims = new ArrayList<>();
     private final Set<String> holders = new HashSet<>();
 
-    /** The newest claim of each listener; who takes everything comes last. */
+    /** The newest claim of each listener. A claim that accepts any protocol comes last. */
     private volatile List<Claim> current = List.of();
 
     Port(
@@ -52,7 +52,7 @@ final class Port {
         this.undecided = undecided;
     }
 
-    /** Binds one address; throws what the system says. */
+    /** Binds one address. On failure, throws the transport's exception. */
     void bind(InetAddress address, int port) throws Exception {
         ServerSocketChannel server = transport.serverChannel();
         server.config().setOption(ChannelOption.SO_REUSEADDR, true);
@@ -67,7 +67,7 @@ final class Port {
         servers.add(server);
     }
 
-    /** The port bound; only after a bind. */
+    /** Returns the bound port number. Valid only after a successful bind. */
     int number() {
         return ((InetSocketAddress) servers.getFirst().localAddress()).getPort();
     }
@@ -103,7 +103,9 @@ final class Port {
         return current;
     }
 
-    /** Lets claims in front of what the same listener had; accepting goes on. */
+    /**
+     * Adds a claim, which supersedes earlier claims of the same listener, and resumes accepting.
+     */
     void add(Claim claim) {
         claims.add(claim);
         refresh();
@@ -122,7 +124,7 @@ final class Port {
         holders.remove(pluginId);
     }
 
-    /** Whether nobody takes connections here any more, and nobody is about to. */
+    /** Returns true if the port has no claims and is not held open for a plugin upgrade. */
     boolean abandoned() {
         return claims.isEmpty() && holders.isEmpty();
     }
@@ -147,7 +149,7 @@ final class Port {
         servers.forEach(server -> server.config().setAutoRead(accept));
     }
 
-    /** Hands out what a server socket accepts. */
+    /** Dispatches the connections that a server socket accepts. */
     private final class Accepting extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
@@ -170,7 +172,7 @@ final class Port {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            // Out of descriptors, most likely: give others a second to close some.
+            // Most likely out of file descriptors: pause for a second so that some can be closed.
             ctx.channel().config().setAutoRead(false);
             ctx.executor()
                     .schedule(
@@ -193,7 +195,7 @@ final class Port {
         }
     }
 
-    /** Puts the detectors before an accepted channel. */
+    /** Adds protocol detection to a channel that was accepted on a shared port. */
     private final class Looking extends ChannelInitializer<Channel> {
         private final List<Claim> takers;
         private final ReadBuffers buffers;

@@ -12,11 +12,11 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
 
-/** Whether two listeners with the same port number need the same socket, and can share it. */
+/** Checks whether two listeners with the same port number need the same socket and can share it. */
 public final class PortSharing {
     private PortSharing() {}
 
-    /** Whether they have an address in common. Resolves names, so it may block. */
+    /** Returns true if the listeners have an address in common. May block to resolve names. */
     public static boolean overlap(ListenerSettings one, ListenerSettings other) {
         for (String mine : one.addresses()) {
             for (String theirs : other.addresses()) {
@@ -34,15 +34,15 @@ public final class PortSharing {
             InetAddress theirs = InetAddress.getByName(other);
             return mine.equals(theirs) || mine.isAnyLocalAddress() || theirs.isAnyLocalAddress();
         } catch (UnknownHostException unknown) {
-            return false; // its bind says so
+            return false; // The bind will report the unknown host.
         }
     }
 
     /**
      * Checks that listener {@code name} can share the port of listener {@code owner}.
      *
-     * @param alike whether the first bytes of their clients cannot be told apart
-     * @throws RefusedException it cannot
+     * @param alike true if their protocols cannot be distinguished by a client's first bytes
+     * @throws RefusedException if the port cannot be shared
      */
     public static void check(
             int port,
@@ -54,7 +54,7 @@ public final class PortSharing {
         if (alike) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    "listener '%s': port %d is that of listener '%s', and their clients begin alike: change listeners.%s.port in mortise.yaml"
+                    "listener '%s': port %d is that of listener '%s', and their clients begin alike, so the protocols cannot be distinguished: change listeners.%s.port in mortise.yaml"
                             .formatted(name, port, owner, name));
         }
         boolean sameTls =

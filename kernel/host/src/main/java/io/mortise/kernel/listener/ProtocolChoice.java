@@ -10,11 +10,11 @@ import io.netty.channel.ChannelHandlerContext;
 import java.util.List;
 
 /**
- * Looks at the first bytes on a shared port, on the kernel's accepting loop, and moves the
- * connection with these bytes to the plugin whose protocol they are.
+ * Detects the protocol of a connection on a shared port from its first bytes, on the kernel's
+ * accepting loop. It then moves the connection and these bytes to the plugin of that protocol.
  */
 final class ProtocolChoice extends HeldBytes {
-    /** What a detector is shown at most. */
+    /** The maximum number of bytes that are passed to a detector. */
     private static final int MAX_BYTES = 64;
 
     private final List<Claim> claims;
@@ -49,7 +49,7 @@ final class ProtocolChoice extends HeldBytes {
         boolean undecided = false;
         for (Claim claim : claims) {
             if (undecided && length < MAX_BYTES && claim.takesAll()) {
-                return; // another one may still recognise it
+                return; // Another detector may still match when more bytes arrive.
             }
             Detection detection = claim.detector().detect(shown);
             if (detection == Detection.MATCH) {
@@ -59,7 +59,7 @@ final class ProtocolChoice extends HeldBytes {
             undecided |= detection == Detection.NEED_MORE;
         }
         if (!undecided || length == MAX_BYTES) {
-            Closings.tell(ctx.channel(), "no protocol of this port begins so");
+            Closings.tell(ctx.channel(), "its first bytes match no protocol of this port");
             ctx.close();
         }
     }

@@ -15,9 +15,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
- * Takes the header of the PROXY protocol, version 1 or 2, off the front of a connection and notes
- * the client that it names. A header that names none, as that of a health check, leaves the proxy
- * as the peer. A connection without a header is closed: the specification forbids guessing.
+ * Reads the PROXY protocol header (version 1 or 2) at the start of a connection and records the
+ * client's address. If the header has none, as in a health check, the proxy remains the peer. A
+ * connection without a header is closed, because the specification forbids guessing.
  */
 final class ProxyHeader extends ChannelInboundHandlerAdapter {
     private final Runnable next;
@@ -28,7 +28,9 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * @param next adds the handlers for what follows the header
+     * Adds the handlers that read the header.
+     *
+     * @param next adds the handlers for the bytes after the header
      */
     static void await(Channel channel, Runnable next) {
         channel.pipeline().addLast(new Decoder(), new ProxyHeader(next));
@@ -52,7 +54,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
         }
         next.run();
         ctx.fireChannelActive();
-        ctx.pipeline().remove(this); // the decoder removes itself, and passes on what it has left
+        ctx.pipeline().remove(this); // The decoder removes itself and forwards its remaining bytes.
     }
 
     @Override
@@ -66,7 +68,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Does not wait for a whole line from a client that speaks something else. */
+    /** Fails at the first byte if it cannot start a header, instead of waiting for a full line. */
     private static final class Decoder extends HAProxyMessageDecoder {
         private boolean begun;
 
@@ -77,7 +79,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
                 byte first = bytes.getByte(bytes.readerIndex());
                 if (first != 'P' && first != '\r') {
                     bytes.release();
-                    throw new IllegalArgumentException("the connection begins otherwise");
+                    throw new IllegalArgumentException("the connection begins with other bytes");
                 }
                 begun = true;
             }

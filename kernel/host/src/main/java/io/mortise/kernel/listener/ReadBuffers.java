@@ -16,12 +16,12 @@ import io.netty.util.UncheckedBooleanSupplier;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Sizes of one connection's read buffers: a stranger gets little, an established connection what it
- * makes use of. One per connection, on its loop.
+ * Sizes the read buffers of one connection. They are small until the connection is established, and
+ * then adapt to its traffic. Each instance is used on its connection's event loop.
  *
- * <p>A protocol learns that it must stop reading only after it has taken a round of reads. So that
- * many connections cannot exhaust direct memory that way, rounds get shorter as more connections
- * send in bulk.
+ * <p>A protocol can apply backpressure only after it has received a round of reads. To keep many
+ * connections from exhausting direct memory within one round, rounds get shorter as more
+ * connections send in bulk.
  */
 final class ReadBuffers implements RecvByteBufAllocator {
     /** For a connection that has not sent a whole frame yet. */
@@ -35,7 +35,9 @@ final class ReadBuffers implements RecvByteBufAllocator {
 
     private static final long ALL_ROUNDS_BYTES = JvmMemory.maxDirectBytes() / 32;
 
-    /** Of the whole JVM, as direct memory is. */
+    /**
+     * The number of bulk senders. It is static, because direct memory is shared by the whole JVM.
+     */
     private static final AtomicInteger BULK_SENDERS = new AtomicInteger();
 
     private final SwitchingHandle handle;
@@ -44,11 +46,10 @@ final class ReadBuffers implements RecvByteBufAllocator {
         handle = new SwitchingHandle(channel, (ExtendedHandle) FIRST.newHandle());
     }
 
-    /** Sets up the buffers of an accepted channel that is on no loop yet. */
+    /** Sets up the buffers of an accepted channel that is not yet registered with an event loop. */
     static ReadBuffers of(Channel channel) {
-        // Netty's default, the adaptive allocator, makes an object for each copy between buffers,
-        // and with a heap of up to 512 MB takes every buffer over 16 KB from the system and zeroes
-        // it.
+        // Netty's default adaptive allocator creates an object for each copy between buffers. With
+        // a heap of up to 512 MB, it also allocates and zeroes every buffer over 16 KB separately.
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
         var buffers = new ReadBuffers(channel);
         channel.config().setRecvByteBufAllocator(buffers);
@@ -56,7 +57,7 @@ final class ReadBuffers implements RecvByteBufAllocator {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // the interface still names it
+    @SuppressWarnings("deprecation") // The interface requires the deprecated type.
     public Handle newHandle() {
         return handle;
     }
@@ -66,7 +67,7 @@ final class ReadBuffers implements RecvByteBufAllocator {
         handle.grow((ExtendedHandle) GROWN.newHandle());
     }
 
-    /** A transport keeps the first handle that it is given, so the handle itself must change. */
+    /** Switches between allocator handles, because a transport caches the first one it gets. */
     private static final class SwitchingHandle implements ExtendedHandle {
         private final Channel channel;
         private boolean bulk;
@@ -81,7 +82,7 @@ final class ReadBuffers implements RecvByteBufAllocator {
             this.delegate = first;
         }
 
-        /** Not in the middle of a read round, whose counts the present handle holds. */
+        /** Switches at the next round, since the current handle holds this round's counts. */
         void grow(ExtendedHandle grown) {
             next = grown;
         }

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
 /**
- * The certificate that a port shows to new connections. It follows the content of its files, not
- * their times, so it does not matter how they are replaced. Any thread.
+ * The certificate that a port presents to new connections. It is reloaded when the content of its
+ * files changes, regardless of their timestamps or of how they are replaced. Thread-safe.
  */
 final class ServerCertificate {
     private static final Logger LOG = LoggerFactory.getLogger(ServerCertificate.class);
@@ -30,20 +30,20 @@ final class ServerCertificate {
     private final ListenerSettings.Tls tls;
     private volatile Loaded loaded;
 
-    /** What the last look found, and what was last loaded or refused. */
+    /** The result of the last poll. {@code judged} is the last one that was loaded or rejected. */
     private Look seen;
 
     private Look judged;
 
     private record Loaded(SslContext context, Instant expires) {}
 
-    /** The files, or why they cannot be read. */
+    /** The result of one poll: the files' contents, or the reason why they cannot be read. */
     private record Look(@Nullable Pem files, String fault) {}
 
     /**
-     * Reads the files.
+     * Loads the certificate.
      *
-     * @throws RefusedException they cannot be used
+     * @throws RefusedException if the files are unreadable or invalid
      */
     ServerCertificate(String listener, ListenerSettings.Tls tls) {
         this.listener = listener;
@@ -63,8 +63,8 @@ final class ServerCertificate {
     }
 
     /**
-     * Reads the files again, and takes what has changed once it is the same in two looks: whoever
-     * writes them has had the time in between to finish. May block; one caller at a time.
+     * Polls the files and loads changed contents once two consecutive polls agree, which gives the
+     * writer time to finish. May block, and must not be called concurrently.
      */
     void look() {
         Look before = seen;

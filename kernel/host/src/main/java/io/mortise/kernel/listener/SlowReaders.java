@@ -37,7 +37,9 @@ public final class SlowReaders implements AutoCloseable {
     private Map<Channel, Long> earlier = Map.of();
 
     /**
-     * @param directFraction gives how much of the direct memory is allocated, from 0 to 1
+     * Starts the periodic check.
+     *
+     * @param directFraction supplies the allocated fraction of direct memory, from 0 to 1
      */
     public SlowReaders(
             Listeners listeners,
@@ -74,7 +76,7 @@ public final class SlowReaders implements AutoCloseable {
         channels.accept(
                 channel -> {
                     long bytes = channel.bytesBeforeWritable();
-                    if (bytes > 0 && bytes < Long.MAX_VALUE) { // the latter means closed
+                    if (bytes > 0 && bytes < Long.MAX_VALUE) { // MAX_VALUE means closed.
                         unsent.put(channel, bytes);
                     }
                 });
@@ -98,8 +100,9 @@ public final class SlowReaders implements AutoCloseable {
             total -= bytes;
             closed.add(1);
             Closings.tell(
-                    channel, "it does not read " + bytes + " bytes, and direct memory is short");
-            // Past the handlers: TLS and HTTP/2 would wait until their last frame is written.
+                    channel,
+                    "it has not read " + bytes + " pending bytes, and direct memory is short");
+            // Bypass the handlers: TLS and HTTP/2 would wait until their last frame is written.
             channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
         }
     }

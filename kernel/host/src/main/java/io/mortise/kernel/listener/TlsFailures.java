@@ -12,8 +12,8 @@ import io.netty.handler.ssl.SslContext;
 import javax.net.ssl.SSLException;
 
 /**
- * Ends connections whose TLS fails: whoever speaks none, or believes no certificate of ours, is no
- * failure of the plugin behind.
+ * Closes connections whose TLS fails. A client that does not speak TLS or does not trust the
+ * certificate is not a failure of the plugin, so the exception is not passed on.
  */
 @Sharable
 final class TlsFailures extends ChannelInboundHandlerAdapter {
@@ -21,7 +21,7 @@ final class TlsFailures extends ChannelInboundHandlerAdapter {
 
     private TlsFailures() {}
 
-    /** Has a channel speak TLS. */
+    /** Adds a TLS handler to the channel, followed by this handler. */
     static void addBehind(SslContext tls, Channel channel) {
         channel.pipeline().addLast(tls.newHandler(channel.alloc()), INSTANCE);
     }

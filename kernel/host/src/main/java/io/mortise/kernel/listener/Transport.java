@@ -16,7 +16,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Epoll where the machine has it, else NIO. */
+/** The Netty transport: epoll if it is available, otherwise NIO. */
 enum Transport {
     EPOLL,
     NIO;
@@ -32,7 +32,7 @@ enum Transport {
         };
     }
 
-    /** Makes a group over those threads. */
+    /** Creates an event loop group with threads from the given factory. */
     EventLoopGroup group(int loops, LoopThreads threads) {
         IoHandlerFactory factory =
                 switch (this) {
@@ -42,7 +42,7 @@ enum Transport {
         return new MultiThreadIoEventLoopGroup(loops, threads, factory);
     }
 
-    /** Makes and knows the threads of one group, named {@code mortise-<plugin>-<n>}. */
+    /** Creates and tracks the threads of one group, named {@code mortise-<plugin>-<n>}. */
     static final class LoopThreads extends DefaultThreadFactory {
         private final String name;
         private final ClassLoader loader;

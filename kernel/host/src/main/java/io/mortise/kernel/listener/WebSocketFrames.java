@@ -10,16 +10,16 @@ import io.netty.channel.ChannelPromise;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the binary frames of a WebSocket (RFC 6455, section 5) as the stream of bytes that they
- * carry, and sends each write as one frame.
+ * Decodes binary WebSocket frames (RFC 6455, section 5) into a byte stream, and sends each write as
+ * one frame.
  *
- * <p>Netty's decoder gathers a whole frame before it hands anything on, so a stranger could make
- * the broker hold the largest one. Here payloads are unmasked and joined in the buffer that they
- * were read into, and no more than a header or a control frame is kept between reads. The protocol
- * behind bounds its packets and stops reading as it does on TCP.
+ * <p>Netty's decoder buffers a whole frame before passing it on, so an unauthenticated client could
+ * make the broker hold a frame of the maximum size. This handler unmasks and joins payloads in
+ * place in the read buffer, and keeps at most a header or a control frame between reads. The
+ * protocol limits its packet size and applies backpressure as it does on TCP.
  */
 final class WebSocketFrames extends ChannelDuplexHandler {
-    /** The largest packet that MQTT can express. */
+    /** The size of the largest possible MQTT packet. */
     static final long MAX_FRAME_BYTES = 268_435_460;
 
     private static final int FINAL = 0x80;
@@ -45,14 +45,14 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     private int opcode;
     private int mask;
 
-    /** Payload bytes that the present frame still has; 0 between frames. */
+    /** The payload bytes that remain in the current frame; 0 between frames. */
     private int missing;
 
     private boolean fragmented;
     private byte[] control = {};
     private byte @Nullable [] unansweredPing;
 
-    /** The status to close with once the protocol has read what came before; 0 while open. */
+    /** The status to close with after the protocol has read the preceding bytes; 0 while open. */
     private int ending;
 
     private boolean closeSent;
@@ -84,7 +84,7 @@ final class WebSocketFrames extends ChannelDuplexHandler {
         }
     }
 
-    /** The protocol reads on. */
+    /** Called when the protocol resumes reading. Performs a close that was deferred until then. */
     @Override
     public void read(ChannelHandlerContext ctx) {
         if (ending != 0 && !closeSent) {
@@ -129,7 +129,10 @@ final class WebSocketFrames extends ChannelDuplexHandler {
                     default -> false;
                 };
         if (opcode == TEXT) {
-            fail(ctx, UNSUPPORTED_DATA, "is text, where MQTT is binary"); // [MQTT-6.0.0-1]
+            fail(
+                    ctx,
+                    UNSUPPORTED_DATA,
+                    "is text, but MQTT requires binary frames"); // [MQTT-6.0.0-1]
         } else if (!inPlace || (header[0] & RESERVED) != 0 || (header[1] & MASKED) == 0) {
             fail(ctx, PROTOCOL_ERROR, "is malformed");
         } else if (opcode < CLOSE) {
@@ -145,7 +148,7 @@ final class WebSocketFrames extends ChannelDuplexHandler {
         return number;
     }
 
-    /** Reads payload and puts it at {@code to}, which is not behind it; says how much. */
+    /** Unmasks payload to index {@code to}, at or before the reader index. Returns its length. */
     private int unmask(ByteBuf in, int to) {
         int bytes = Math.min(missing, in.readableBytes());
         int from = in.readerIndex();
@@ -185,7 +188,9 @@ final class WebSocketFrames extends ChannelDuplexHandler {
 
     // Writing
 
-    /** Only the last of several pings is answered (5.5.3): who does not read piles nothing up. */
+    /**
+     * Answers only the latest ping (5.5.3), so pongs do not pile up if the client does not read.
+     */
     private void answerPing(ChannelHandlerContext ctx) {
         byte[] ping = unansweredPing;
         if (ping != null && !closeSent && ctx.channel().isWritable()) {

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Takes a connection that asks for MQTT over WebSocket from the plugin that speaks HTTP with it,
- * and moves it to the plugin of MQTT. Nothing of the first stays with the connection.
+ * Moves a connection that requests MQTT over WebSocket from the HTTP plugin to the MQTT plugin. The
+ * connection keeps no reference to the HTTP plugin.
  */
 final class WebSocketHandOver {
     private static final String MQTT = "mqtt";
@@ -50,7 +50,9 @@ final class WebSocketHandOver {
         return true;
     }
 
-    /** From the last to the first, so that what each has kept reaches none of the others. */
+    /**
+     * Removes the plugin's handlers, last first, so that none receives another's buffered bytes.
+     */
     private ChannelHandlerContext replaceHandlers() {
         ChannelPipeline pipeline = channel.pipeline();
         List<ChannelHandler> handlers = List.copyOf(pipeline.toMap().values());
@@ -72,21 +74,23 @@ final class WebSocketHandOver {
         List<Claim> claims = host.plugin().listeners().claimsOf(MQTT);
         Claim guest = claims.stream().filter(it -> it.name().equals(MQTT)).findFirst().orElse(null);
         if (guest == null) {
-            WebSocketRequest.refuse(channel, SERVICE_UNAVAILABLE, "no plugin speaks MQTT just now");
+            WebSocketRequest.refuse(channel, SERVICE_UNAVAILABLE, "no MQTT plugin is running");
         } else if (settings.mode() == WebSocket.Mode.WHERE_MQTT_IS
                 && claims.stream().noneMatch(it -> wouldLetIn(it, request))) {
             WebSocketRequest.refuse(
                     channel,
                     FORBIDDEN,
-                    "no MQTT listener is open to this client, and so this path is not: to open it,"
-                            + " set listeners."
+                    "no MQTT listener accepts this client, so this path does not either: to allow"
+                            + " it, set listeners."
                             + host.name()
                             + ".websocket to true");
         } else if (!guest.count(channel)) {
             WebSocketRequest.refuse(
-                    channel, SERVICE_UNAVAILABLE, "the broker takes no more MQTT clients just now");
+                    channel,
+                    SERVICE_UNAVAILABLE,
+                    "the broker cannot accept more MQTT clients at the moment");
         } else {
-            // Nothing may be left to write when the channel changes its loop.
+            // No write may be pending when the channel changes its event loop.
             request.accept()
                     .addListener(
                             written -> {
@@ -99,7 +103,7 @@ final class WebSocketHandOver {
         }
     }
 
-    /** Whether this connection is no more open than those of a listener of MQTT. */
+    /** Returns true if the given MQTT listener would accept this connection's client, too. */
     private boolean wouldLetIn(Claim listener, WebSocketRequest request) {
         Port port = listener.port();
         if (port == null

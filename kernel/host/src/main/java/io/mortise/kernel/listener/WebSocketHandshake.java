@@ -16,9 +16,9 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.util.ReferenceCountUtil;
 
-/** Answers the one HTTP request of a connection to a listener that speaks WebSocket only. */
+/** Answers the HTTP upgrade request of a connection on a WebSocket-only listener. */
 final class WebSocketHandshake extends ChannelInboundHandlerAdapter {
-    /** Browsers send the cookies of all other ports of the host along. */
+    /** The header limit, which allows for the cookies that browsers send from other ports. */
     private static final int MAX_HEADER_BYTES = 16 * 1024;
 
     private final String listener;
@@ -34,7 +34,9 @@ final class WebSocketHandshake extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * @param next adds the handlers for what the frames carry
+     * Adds the handlers that perform the handshake.
+     *
+     * @param next adds the handlers for the frames' payload after a successful handshake
      */
     static void await(Channel channel, String listener, WebSocket settings, Runnable next) {
         channel.pipeline()
@@ -64,7 +66,8 @@ final class WebSocketHandshake extends ChannelInboundHandlerAdapter {
             WebSocketRequest.refuse(
                     channel,
                     BAD_REQUEST,
-                    "MQTT over WebSocket is spoken here, which begins with an HTTP GET of at most "
+                    "this listener serves MQTT over WebSocket, which begins with an HTTP GET of at"
+                            + " most "
                             + MAX_HEADER_BYTES
                             + " bytes");
         } else if (!request.isFor(settings)) {
@@ -76,8 +79,8 @@ final class WebSocketHandshake extends ChannelInboundHandlerAdapter {
             ctx.pipeline().addLast(new WebSocketFrames());
             next.run();
             ctx.fireChannelActive();
-            // It passes on the end of the request and any frames behind it; this one stays to
-            // tell them apart.
+            // When removed, the decoder forwards the end of the request and any frames after it.
+            // This handler stays in the pipeline to drop the former and pass on the latter.
             ctx.pipeline().remove(HttpRequestDecoder.class);
         }
     }

@@ -33,13 +33,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A client's opening handshake (RFC 6455, section 4.2) and the answers to it. They are written as
- * bytes, since the pipeline has no HTTP encoder by then.
+ * A client's opening handshake (RFC 6455, section 4.2) and the responses to it. Responses are
+ * written as raw bytes, because the pipeline has no HTTP encoder at that point.
  *
- * @param target path and query of a GET
+ * @param target the path and query of the GET request
  */
 record WebSocketRequest(Channel channel, String target, HttpHeaders headers) {
-    /** The standard's first; clients that are older than it still ask for the others. */
+    /** The standard MQTT subprotocol, followed by those that older clients request. */
     private static final List<String> SUBPROTOCOLS = List.of("mqtt", "mqttv3.1.1", "mqttv3.1");
 
     private static final String KEY_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -52,12 +52,15 @@ record WebSocketRequest(Channel channel, String target, HttpHeaders headers) {
                 || path.equals(settings.path() + "/");
     }
 
-    /** Whether it is well formed and from a page that may connect; if not, it was refused. */
+    /** Returns true if the request is valid and its origin is allowed. Otherwise refuses it. */
     boolean check(String listener, WebSocket settings) {
         if (!headers.containsValue(UPGRADE, "websocket", true)
                 || !headers.containsValue(CONNECTION, "upgrade", true)
                 || !headers.contains(SEC_WEBSOCKET_VERSION, "13", false)) {
-            refuse(channel, UPGRADE_REQUIRED, "MQTT over WebSocket, version 13, is spoken here");
+            refuse(
+                    channel,
+                    UPGRADE_REQUIRED,
+                    "this endpoint serves MQTT over WebSocket, version 13");
         } else if (!headers.contains(SEC_WEBSOCKET_KEY) || subprotocol() == null) {
             refuse(
                     channel,
@@ -75,7 +78,7 @@ record WebSocketRequest(Channel channel, String target, HttpHeaders headers) {
         return false;
     }
 
-    /** Whether a reverse proxy says that the client is on another machine. */
+    /** Returns true if a reverse proxy's headers name a client on another machine. */
     boolean forwardedFromAfar() {
         Stream<String> standard =
                 values("Forwarded")
@@ -92,7 +95,7 @@ record WebSocketRequest(Channel channel, String target, HttpHeaders headers) {
                 .map(String::strip);
     }
 
-    /** Answers that frames follow; only after a {@link #check}. */
+    /** Sends the 101 response. Call it only after a successful {@link #check}. */
     ChannelFuture accept() {
         String answer =
                 "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -101,7 +104,7 @@ record WebSocketRequest(Channel channel, String target, HttpHeaders headers) {
         return channel.writeAndFlush(ByteBufUtil.writeUtf8(channel.alloc(), answer));
     }
 
-    /** Answers with the reason, and closes. */
+    /** Sends an error response with the reason, and closes the connection. */
     static void refuse(Channel channel, HttpResponseStatus status, String why) {
         Closings.tell(channel, why);
         String body = why + "\n";
@@ -129,7 +132,7 @@ record WebSocketRequest(Channel channel, String target, HttpHeaders headers) {
                             .digest((key + KEY_SUFFIX).getBytes(US_ASCII));
             return Base64.getEncoder().encodeToString(hash);
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-1", impossible);
+            throw new IllegalStateException("the JDK does not provide SHA-1", impossible);
         }
     }
 }

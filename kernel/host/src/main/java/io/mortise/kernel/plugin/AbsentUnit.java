@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A plugin that should run here but whose bundle is not there, or is another: starting it says so.
+ * Stands in for an installed plugin whose bundle is missing, modified or no longer trusted.
+ * Starting it fails with that reason.
  */
 record AbsentUnit(PluginDescriptor descriptor, String fault) implements PluginUnit {
     static AbsentUnit of(PluginEntry entry, String fault) {

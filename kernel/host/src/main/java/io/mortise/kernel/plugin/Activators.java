@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** How each SPI interface is started, and what needs those who provide it. Any thread. */
+/** The activator of each SPI interface, and queries for a plugin's dependents. Thread-safe. */
 final class Activators {
     private final Map<String, PluginActivator<?>> activators = new ConcurrentHashMap<>();
 
@@ -22,20 +22,20 @@ final class Activators {
         return activators;
     }
 
-    /** What cannot do with a stopped plugin. */
+    /** Returns the dependents that prevent the plugin from being stopped. */
     List<String> needsToRun(PluginDescriptor descriptor) {
         return users(descriptor, parting -> parting != Parting.WAITS);
     }
 
-    /** What must not be without the plugin, by no means. */
+    /** Returns the dependents that prevent even a forced uninstall. */
     List<String> needsAlways(PluginDescriptor descriptor) {
         return users(descriptor, parting -> parting == Parting.NEVER);
     }
 
     /**
-     * What keeps the plugin from being uninstalled.
+     * Returns the dependents that prevent an unforced uninstall.
      *
-     * @param runs one that does not is needed only by what waits for it
+     * @param runs whether the plugin is running; if not, only dependents that wait for it count
      */
     List<String> needs(PluginDescriptor descriptor, boolean runs) {
         return users(descriptor, parting -> runs || parting == Parting.WAITS);
@@ -44,7 +44,7 @@ final class Activators {
     private List<String> users(PluginDescriptor descriptor, Predicate<Parting> which) {
         var users = new ArrayList<String>();
         for (PluginActivator<?> activator : activators.values()) {
-            // Of one whose bundle is absent nobody knows what it provides.
+            // If the bundle is missing, the services that the plugin provides are unknown.
             boolean provided =
                     descriptor.provides().isEmpty()
                             ? activator.parting() == Parting.WAITS

@@ -18,15 +18,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Versions of packages that lie as classes in a directory, without a manifest: as a build runs
- * tests. They stand in {@code @Version} of each package-info, which only the class file keeps.
+ * Reads package versions from a class directory without a manifest, as used when a build runs
+ * tests. They come from {@code @Version} on each package-info, which is not visible to reflection.
  */
 final class AnnotatedPackages {
     private static final String VERSION = "Lorg/osgi/annotation/versioning/Version;";
 
     private AnnotatedPackages() {}
 
-    /** The packages below a directory that carry a version. */
+    /** Returns the versions of the annotated packages below a directory. */
     static Map<String, Version> below(URI directory) {
         var versions = new TreeMap<String, Version>();
         try {

@@ -19,19 +19,19 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * What a bundle says about itself.
+ * A bundle's descriptor, manifest and service files.
  *
- * @param manifest its main attributes
- * @param services per SPI interface the classes that META-INF/services names
+ * @param manifest the manifest's main attributes
+ * @param services the provider classes listed in META-INF/services, by SPI interface
  */
 public record BundleContents(
         PluginDescriptor descriptor, Attributes manifest, Map<String, List<String>> services) {
     private static final String SERVICES = "META-INF/services/";
 
-    /** Largest of the small files read into memory: a guard against what is no plugin. */
+    /** The maximum number of bytes read from a descriptor or service file of an untrusted jar. */
     private static final int MAX_BYTES = 1 << 20;
 
-    /** Reads a jar from its start, until everything wanted was seen. */
+    /** Reads a jar from its start until all required files have been found. */
     static BundleContents read(String file, InputStream jar) throws IOException {
         var found = new Found(file);
         try (ZipInputStream in = new ZipInputStream(jar)) {
@@ -44,7 +44,7 @@ public record BundleContents(
         return found.contents();
     }
 
-    /** Files seen so far. */
+    /** The files found so far. */
     private static final class Found {
         private final String file;
         private final Map<String, List<String>> services = new HashMap<>();
@@ -55,7 +55,7 @@ public record BundleContents(
             this.file = file;
         }
 
-        /** Tools write META-INF first, so what lies behind it need not be unpacked. */
+        /** Returns true if reading can stop. Build tools write META-INF before other entries. */
         boolean complete(String next) {
             return descriptor != null
                     && manifest != null
@@ -79,14 +79,14 @@ public record BundleContents(
                 throw new RefusedException(
                         Reason.INVALID_REQUEST,
                         file
-                                + " is no OSGi bundle (no Bundle-SymbolicName in its manifest):"
+                                + " is not an OSGi bundle (no Bundle-SymbolicName in its manifest):"
                                 + " build it with the parent mortise-plugin-parent");
             }
             if (descriptor == null) {
                 throw new RefusedException(
                         Reason.INVALID_REQUEST,
                         file
-                                + " is no Mortise plugin: it lacks "
+                                + " is not a Mortise plugin: it lacks "
                                 + PluginDescriptor.PATH
                                 + "; add the descriptor and build it again");
             }
@@ -95,7 +95,7 @@ public record BundleContents(
         }
     }
 
-    /** As {@link java.util.ServiceLoader} reads them: a name per line, comments after {@code #}. */
+    /** Parses a {@link java.util.ServiceLoader} file: one name per line, {@code #} for comments. */
     static List<String> classNames(byte[] serviceFile) {
         return new String(serviceFile, StandardCharsets.UTF_8)
                 .lines()

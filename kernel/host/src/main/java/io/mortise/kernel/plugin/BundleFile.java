@@ -23,50 +23,50 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * A plugin's jar.
+ * A plugin's jar file.
  *
- * @param files the layer it is read through
- * @param root the directory of the layer, because the framework opens bundles by itself
- * @param name in that layer
+ * @param files the file layer through which it is read
+ * @param root the layer's directory, needed because the OSGi framework opens bundles directly
+ * @param name the file's path in that layer
  */
 public record BundleFile(FileLayer files, Path root, String name) {
     private static final int CHUNK = 64 << 10;
     private static final String SIGNATURE = ".sig";
 
-    // The last record of a zip file without a comment: signature, size, place of the directory's
-    // offset.
+    // A zip file's end record, without a comment: its signature, its size, and the position of the
+    // central directory's offset within it.
     private static final int ZIP_END = 0x06054B50;
     private static final int ZIP_END_BYTES = 22;
     private static final int ZIP_END_DIRECTORY = 16;
 
-    /** Where the framework finds it without copying. */
+    /** Returns the OSGi location, with which the framework uses the file without copying it. */
     String location() {
         return "reference:" + root.resolve(name).toUri();
     }
 
-    /** For messages. */
+    /** Returns the file name without its directory, for messages. */
     String shortName() {
         return name.substring(name.lastIndexOf('/') + 1);
     }
 
-    /** Of the jar, in bytes. */
+    /** Returns the size of the jar in bytes. */
     long size() throws IOException {
         try (StorageFile file = files.open(name, OpenMode.READ)) {
             return file.size();
         }
     }
 
-    /** The whole jar. */
+    /** Returns the contents of the jar. */
     byte[] bytes() throws IOException {
         return bytes(name);
     }
 
-    /** The 64 bytes of the file beside it, or null if there is none. */
+    /** Returns the contents of the jar's 64-byte signature file, or null if there is none. */
     byte @Nullable [] signature() throws IOException {
         return files.exists(name + SIGNATURE) ? bytes(name + SIGNATURE) : null;
     }
 
-    /** Puts a signature beside it, durably once the directory is. */
+    /** Writes the signature file. It is durable once the directory has been forced. */
     void sign(byte[] signature) throws IOException {
         try (StorageFile file = files.open(name + SIGNATURE, OpenMode.CREATE_NEW)) {
             file.write(ByteBuffer.wrap(signature), 0);
@@ -74,7 +74,7 @@ public record BundleFile(FileLayer files, Path root, String name) {
         }
     }
 
-    /** Renames jar and signature; the jar last, for it is what counts. */
+    /** Renames the signature and then the jar, so that the jar never appears without it. */
     BundleFile renamed(String next) throws IOException {
         if (files.exists(name + SIGNATURE)) {
             files.rename(name + SIGNATURE, next + SIGNATURE);
@@ -100,7 +100,10 @@ public record BundleFile(FileLayer files, Path root, String name) {
         }
     }
 
-    /** Tells contents apart: the length, and a CRC-32C of the directory, which has each entry's. */
+    /**
+     * Returns a cheap fingerprint: the length, and a CRC-32C of the central directory, which
+     * contains each entry's checksum.
+     */
     String identity() throws IOException {
         try (StorageFile file = files.open(name, OpenMode.READ)) {
             var crc = new CRC32C();
@@ -114,7 +117,7 @@ public record BundleFile(FileLayer files, Path root, String name) {
         }
     }
 
-    /** Where the jar's central directory begins; 0 if its last record does not say so plainly. */
+    /** Returns the offset of the central directory, or 0 if there is no plain end record. */
     private static long directoryOffset(StorageFile file) throws IOException {
         ByteBuffer end = ByteBuffer.allocate(ZIP_END_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         long at = file.size() - ZIP_END_BYTES;
@@ -125,7 +128,7 @@ public record BundleFile(FileLayer files, Path root, String name) {
         return offset < at ? offset : 0;
     }
 
-    /** {@code sha256:} and 64 hexadecimal digits. */
+    /** Returns the jar's hash as {@code sha256:} and 64 hexadecimal digits. */
     String hash() throws IOException {
         MessageDigest digest = sha256();
         try (StorageFile file = files.open(name, OpenMode.READ)) {
@@ -143,7 +146,7 @@ public record BundleFile(FileLayer files, Path root, String name) {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
+            throw new IllegalStateException("the JDK does not provide SHA-256", impossible);
         }
     }
 
@@ -154,18 +157,18 @@ public record BundleFile(FileLayer files, Path root, String name) {
         return HexFormat.of().toHexDigits((int) crc.getValue());
     }
 
-    /** What is in it, as far as can be seen without loading a class. */
+    /** Reads the jar's descriptor, manifest and service files without loading a class. */
     public BundleContents contents() {
         try (InputStream in = stream()) {
             return BundleContents.read(shortName(), in);
         } catch (IOException unreadable) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
-                    shortName() + " is no readable jar: " + PlainFailure.text(unreadable));
+                    shortName() + " is not a readable jar: " + PlainFailure.text(unreadable));
         }
     }
 
-    /** Its bytes from the start. */
+    /** Opens a stream over the jar's bytes. */
     InputStream stream() throws IOException {
         StorageFile file = files.open(name, OpenMode.READ);
         return new InputStream() {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What would keep a bundle from running here, in plain words; found without the framework, whose
- * own texts nobody can read, and without loading a class.
+ * Finds the problems that would prevent a bundle from running on this broker. It loads no class and
+ * does not use the OSGi framework, whose error messages are hard for operators to understand.
  */
 final class BundleInspection {
     private final SystemExports exports;
@@ -20,7 +20,7 @@ final class BundleInspection {
         this.exports = exports;
     }
 
-    /** Faults, each with what to do; empty if the bundle should resolve. */
+    /** Returns the problems, each with a remedy. The list is empty if the bundle should resolve. */
     List<String> faults(BundleContents bundle) {
         var faults = new ArrayList<String>(faults(bundle.descriptor()));
         if (faults.isEmpty()) {
@@ -30,7 +30,9 @@ final class BundleInspection {
         return faults;
     }
 
-    /** Faults of the descriptor alone. */
+    /**
+     * Returns the SPI version ranges of a descriptor that this broker does not meet, as messages.
+     */
     List<String> faults(PluginDescriptor descriptor) {
         var faults = new ArrayList<String>();
         for (Map.Entry<String, String> wanted : descriptor.spi().entrySet()) {

@@ -18,8 +18,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * A look at everything in a bundle, the jars nested in it too, in one pass and without loading a
- * class.
+ * Scans all entries of a bundle, including nested jars, in one pass and without loading a class.
  */
 final class BundleScan {
     private static final String THIRD_PARTY = "META-INF/THIRD-PARTY.txt";
@@ -27,7 +26,7 @@ final class BundleScan {
     private static final int PREVIEW = 0xFFFF;
     private static final int MAX_BYTES = 1 << 20;
 
-    /** Where a class of a library was seen first: the bundle itself is {@code ""}. */
+    /** For each duplicated broker library, the first jar containing it; "" is the bundle itself. */
     private final Map<String, String> copies = new TreeMap<>();
 
     private final Set<String> libraries = new TreeSet<>();
@@ -44,10 +43,10 @@ final class BundleScan {
     }
 
     /**
-     * Reads the whole file.
+     * Scans a bundle.
      *
-     * @param classes whose class files are kept, as binary names with slashes
-     * @param newest class-file version that this broker can load
+     * @param classes the classes whose class files to keep, as binary names with slashes
+     * @param newest the highest class file version that this broker can load
      */
     static BundleScan of(BundleFile file, Set<String> classes, int newest) throws IOException {
         var scan = new BundleScan(classes, newest);
@@ -57,7 +56,7 @@ final class BundleScan {
         return scan;
     }
 
-    /** The class files that were asked for and are there, by binary name with slashes. */
+    /** Returns the requested class files that were found, by binary name with slashes. */
     Map<String, byte[]> wanted() {
         return wanted;
     }
@@ -67,7 +66,7 @@ final class BundleScan {
         return libraries;
     }
 
-    /** Classes of a too new version, with that version. */
+    /** Returns the classes whose class file version is too new, with that version. */
     Map<String, Integer> tooNew() {
         return tooNew;
     }
@@ -77,7 +76,7 @@ final class BundleScan {
         return preview;
     }
 
-    /** Libraries of the broker that the bundle holds itself, each with the jar it lies in. */
+    /** Returns the broker's libraries that the bundle duplicates, each with the containing jar. */
     Map<String, String> copies() {
         return copies;
     }
@@ -105,7 +104,7 @@ final class BundleScan {
 
     private void takeClass(String path, ZipInputStream in, String library) throws IOException {
         if (path.startsWith("META-INF/") || path.endsWith("module-info.class")) {
-            return; // for other JDKs, or for no class path
+            return; // Multi-release variants and module descriptors are not checked.
         }
         String name = path.substring(0, path.length() - ".class".length());
         BrokersLibrary copied = BrokersLibrary.of(name);
@@ -138,7 +137,7 @@ final class BundleScan {
         }
     }
 
-    /** What the broker offers to plugins, and what they must not bring along. */
+    /** The libraries that the broker exports to plugins, and that a bundle must not contain. */
     private enum BrokersLibrary {
         SPI("io/mortise/spi/", "Mortise's SPI"),
         NETTY("io/netty/", "Netty"),
@@ -167,7 +166,7 @@ final class BundleScan {
         }
     }
 
-    /** A nested jar ends before the bundle does. */
+    /** Keeps the bundle's stream open when the stream of a nested jar is closed. */
     private static final class Unclosed extends FilterInputStream {
         Unclosed(InputStream in) {
             super(in);
@@ -175,7 +174,7 @@ final class BundleScan {
 
         @Override
         public void close() {
-            // the bundle's reader goes on
+            // The bundle's stream is still being read.
         }
     }
 }

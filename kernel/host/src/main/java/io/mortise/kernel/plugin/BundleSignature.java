@@ -9,18 +9,18 @@ import java.util.Base64;
 
 /** A detached Ed25519 signature (RFC 8032) over a bundle's file. */
 public final class BundleSignature {
-    /** Always. */
+    /** The length of an Ed25519 signature. */
     public static final int BYTES = 64;
 
     private BundleSignature() {}
 
     /**
-     * Reads base64, in either alphabet, whitespace left out.
+     * Decodes a signature in standard or URL-safe base64, ignoring line breaks and tabs.
      *
-     * @throws RefusedException these are not 64 bytes
+     * @throws RefusedException if the text does not encode 64 bytes
      */
     public static byte[] parse(String text) {
-        // A query turns '+' into a blank where nobody escaped it.
+        // An unescaped '+' in a URL query arrives as a space.
         String plain = text.strip().replaceAll("[\r\n\t]", "").replace(' ', '+');
         try {
             byte[] bytes = Base64.getDecoder().decode(plain.replace('-', '+').replace('_', '/'));
@@ -28,7 +28,7 @@ public final class BundleSignature {
                 return bytes;
             }
         } catch (IllegalArgumentException malformed) {
-            // refused below
+            // Rejected below.
         }
         throw new RefusedException(
                 Reason.INVALID_REQUEST,

@@ -26,16 +26,17 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The OSGi framework that holds plugins' bundles. It is booted when the first bundle is needed; its
- * cache stays between starts, and a bundle whose file is what it was is not read again.
+ * The OSGi framework that holds the plugins' bundles. It starts when the first bundle is needed.
+ * Its cache persists across restarts, so an unchanged bundle is not read again.
  */
 final class BundleSpace implements AutoCloseable {
     private static final long REFRESH_SECONDS = 30;
 
     /**
-     * Beginning of the name of an empty file that is present while the framework does not run: a
-     * cache that was not closed may hold half a file. The rest of the name says which bundles came
-     * with the broker then: those may be replaced by others of the same name.
+     * The name prefix of an empty marker file that exists only after a clean shutdown of the
+     * framework; otherwise the cache may hold a partial file. The rest of the name is the
+     * fingerprint of the shipped bundles, which may be replaced by different files with the same
+     * names.
      */
     private static final String CLOSED = "cache-of-";
 
@@ -54,21 +55,21 @@ final class BundleSpace implements AutoCloseable {
         this.inspection = new BundleInspection(exports);
     }
 
-    /** Says which bundles came with the broker, before the first is installed. */
+    /** Sets the fingerprint of the shipped bundles. Call it before the first is installed. */
     synchronized void cacheOf(String fingerprint) {
         shipped = fingerprint;
     }
 
-    /** Makes the framework begin with an empty cache, where it has not begun yet. */
+    /** Makes the framework start with an empty cache. Has no effect if it has already started. */
     synchronized void forgetCache() {
         outdated = true;
     }
 
     /**
-     * Installs a bundle, or takes it from the cache: a file below data/ never changes, and one that
-     * came with the broker has not changed if {@link #cacheOf} has not.
+     * Installs a bundle or reuses the cached one. That is safe because files below data/ never
+     * change, and shipped bundles are unchanged as long as the {@link #cacheOf} fingerprint is.
      *
-     * @throws RefusedException it is no plugin
+     * @throws RefusedException if the framework rejects the bundle
      */
     synchronized BundleUnit install(BundleStore.Judged judged) throws IOException {
         BundleFile file = judged.file();
@@ -89,8 +90,8 @@ final class BundleSpace implements AutoCloseable {
     }
 
     /**
-     * Resolves a bundle and starts it. One at a time: threads that wait for Felix' global lock wake
-     * each other without end, at the cost of a whole core.
+     * Resolves and starts a bundle. Synchronized, because threads that wait for Felix's global lock
+     * keep waking each other, which uses a whole core.
      */
     synchronized void start(Bundle bundle) throws BundleException {
         bundle.start(Bundle.START_TRANSIENT);
@@ -101,10 +102,10 @@ final class BundleSpace implements AutoCloseable {
         return framework != null && framework.getBundleContext().getBundle(file.location()) != null;
     }
 
-    /** Drops cached bundles at other locations. */
+    /** Uninstalls all cached bundles whose location is not in the given set. */
     synchronized void retain(Set<String> locations) {
         if (framework == null) {
-            forgetCache(); // nothing counts: there is no need to boot for that
+            forgetCache(); // Clearing the cache avoids starting the framework only for this.
             return;
         }
         for (Bundle bundle : framework().getBundleContext().getBundles()) {
@@ -114,7 +115,7 @@ final class BundleSpace implements AutoCloseable {
         }
     }
 
-    /** Drops the wiring of this bundle, and of this alone: plugins are closed. */
+    /** Refreshes the wiring of this bundle. No other is affected, since plugins export nothing. */
     void refresh(Bundle bundle) {
         var done = new CountDownLatch(1);
         framework()
@@ -138,7 +139,7 @@ final class BundleSpace implements AutoCloseable {
         refresh(bundle);
     }
 
-    /** Stops the framework; no plugin may be active any more. */
+    /** Stops the framework. All plugins must have been stopped. */
     @Override
     public synchronized void close() {
         if (framework == null) {
@@ -171,9 +172,9 @@ final class BundleSpace implements AutoCloseable {
         settings.put(Constants.FRAMEWORK_BSNVERSION, Constants.FRAMEWORK_BSNVERSION_MULTIPLE);
         settings.put("felix.service.urlhandlers", "false");
         settings.put("felix.log.level", "1");
-        // Nested jars are copied into the cache through it.
+        // The buffer through which nested jars are copied into the cache.
         settings.put("felix.cache.bufsize", Integer.toString(64 << 10));
-        // The resolver would start a thread for each core.
+        // By default the resolver starts a thread for each core.
         settings.put("felix.resolver.parallelism", "1");
         try {
             if (!takeClosedMark() || outdated) {
@@ -186,9 +187,9 @@ final class BundleSpace implements AutoCloseable {
             return booted;
         } catch (BundleException | IOException failed) {
             throw new IllegalStateException(
-                    "the plugin framework does not start over its cache "
+                    "the plugin framework cannot start with its cache "
                             + cache
-                            + "; the cache may be deleted while the broker is down",
+                            + "; the cache can be deleted safely while the broker is down",
                     failed);
         }
     }
@@ -197,7 +198,7 @@ final class BundleSpace implements AutoCloseable {
         return DIRECTORY + "/" + CLOSED + shipped;
     }
 
-    /** Whether the cache is whole and of these bundles; it is not any more from now on. */
+    /** Removes the shutdown marker, and returns true if the cache is valid for these bundles. */
     private boolean takeClosedMark() throws IOException {
         boolean good = data.exists(closedMark());
         for (String name : data.list(DIRECTORY)) {
@@ -215,9 +216,9 @@ final class BundleSpace implements AutoCloseable {
         try {
             if (!done.await(REFRESH_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException(
-                        "no refresh of "
+                        "the refresh of bundle "
                                 + bundle.getLocation()
-                                + " within "
+                                + " did not finish within "
                                 + REFRESH_SECONDS
                                 + " s");
             }

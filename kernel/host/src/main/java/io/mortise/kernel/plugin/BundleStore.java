@@ -28,16 +28,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Where bundles lie: the directory that came with the broker, and {@code data/plugins} for what
- * operators installed. Which of them count is metadata; a bundle's file is durable before the
- * metadata names its hash, and goes only after the metadata names it no more, so that a crash
- * between the two leaves at most a file that nobody needs.
+ * Manages the bundle files: those shipped with the broker, and those that operators installed in
+ * {@code data/plugins}. The metadata determines which of them are in use. A file is durable before
+ * the metadata refers to its hash, and is deleted only after the metadata no longer does, so a
+ * crash leaves at most an unused file.
  */
 public final class BundleStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BundleStore.class);
     private static final String DIRECTORY = "plugins";
 
-    /** Begins the names of files that are not taken yet. */
+    /** The name prefix of uploaded files that have not been accepted yet. */
     static final String UPLOAD = "upload-";
 
     private final DiskFileLayer data;
@@ -48,15 +48,17 @@ public final class BundleStore implements AutoCloseable {
     private final BundleSpace space;
     private final AtomicLong uploads;
 
-    /** Plugins that are there without being installed. */
+    /** The ids of the plugins that are present without having been installed. */
     private final Set<String> delivered = ConcurrentHashMap.newKeySet();
 
     /**
+     * Creates the store and deletes leftover uploads.
+     *
      * @param data the broker's data directory
-     * @param shipped the directory of bundles that came with the broker, or null
-     * @param metadata says what was installed, stopped and removed
-     * @param trust judges what operators bring; what came with the broker is trusted
-     * @param seed of the names of uploads, greater at each start
+     * @param shipped the directory of the bundles shipped with the broker, or null
+     * @param metadata records which plugins were installed, stopped and removed
+     * @param trust verifies bundles that operators install; shipped bundles are always trusted
+     * @param seed the first number for upload file names, which must increase with each start
      */
     public BundleStore(
             DiskFileLayer data,
@@ -81,14 +83,14 @@ public final class BundleStore implements AutoCloseable {
         return exports;
     }
 
-    /** Where a dump of the heap may be for a moment. */
+    /** Returns the path for a temporary heap dump. */
     Path heapDump() {
         return data.root().resolve(DIRECTORY).resolve("doctor.hprof");
     }
 
     /**
-     * Every bundle that counts, installed in the framework. Shipped files that are no bundles are
-     * logged and left.
+     * Installs every bundle in use in the framework and returns the units. Shipped files that are
+     * not valid bundles are logged and skipped.
      */
     List<PluginUnit> units() throws IOException {
         var wanted = new TreeMap<String, Judged>();
@@ -107,20 +109,22 @@ public final class BundleStore implements AutoCloseable {
         return absent;
     }
 
-    /** What came with the broker and may be installed. */
+    /** Returns the optional bundles that are shipped with the broker and can be installed. */
     OfferedBundles offered() {
         return trust.offered();
     }
 
-    /** A plugin that came with the broker in another way than as a bundle. */
+    /** Records a plugin that is shipped with the broker, but not as a bundle. */
     void delivered(String id) {
         delivered.add(id);
     }
 
-    /** A bundle, what it says about itself, and who answers for it. */
+    /** A bundle file with its contents and verified origin. */
     record Judged(BundleFile file, BundleContents contents, Origin origin) {
         /**
-         * @throws RefusedException it is no plugin
+         * Reads the bundle's contents.
+         *
+         * @throws RefusedException if the file is not a plugin
          */
         Judged(BundleFile file, Origin origin) {
             this(file, file.contents(), origin);
@@ -128,9 +132,9 @@ public final class BundleStore implements AutoCloseable {
     }
 
     /**
-     * Writes a bundle as it arrives.
+     * Streams an uploaded bundle to a temporary file.
      *
-     * @param signature 64 bytes, or null
+     * @param signature the 64-byte signature, or null
      */
     BundleFile receive(InputStream bundle, byte @Nullable [] signature) throws IOException {
         String name = DIRECTORY + "/" + UPLOAD + uploads.incrementAndGet() + ".jar";
@@ -151,9 +155,9 @@ public final class BundleStore implements AutoCloseable {
     }
 
     /**
-     * Who answers for a bundle that was brought.
+     * Verifies and returns the origin of an uploaded bundle.
      *
-     * @throws RefusedException it is not to be trusted
+     * @throws RefusedException if the bundle is not trusted
      */
     Origin origin(BundleFile received) throws IOException {
         return trust.origin(received);
@@ -163,7 +167,7 @@ public final class BundleStore implements AutoCloseable {
         received.delete();
     }
 
-    /** Keeps a received bundle, durably, under its own name; it does not count yet. */
+    /** Durably renames an uploaded bundle to its final name. The metadata is not changed yet. */
     Kept keep(BundleFile received, PluginDescriptor descriptor, Origin origin) throws IOException {
         String hash = received.hash();
         String number = received.name().replaceAll("[^0-9]", "");
@@ -176,15 +180,15 @@ public final class BundleStore implements AutoCloseable {
     /** A bundle below data/plugins. */
     record Kept(Judged bundle, PluginDescriptor descriptor, String hash) {}
 
-    /** Makes a kept bundle known to the framework. */
+    /** Installs a stored bundle in the OSGi framework. */
     BundleUnit load(Kept kept) throws IOException {
         return space.install(kept.bundle());
     }
 
     /**
-     * Makes the bundle count, from the next start at the latest.
+     * Records the bundle in the metadata, so that it is used from the next start at the latest.
      *
-     * @throws RefusedException the metadata did not take it
+     * @throws RefusedException if the metadata change fails
      */
     void adopt(Kept kept) {
         boolean stopped = catalog.wanted(kept.descriptor().id()) == Wanted.STOPPED;
@@ -198,9 +202,9 @@ public final class BundleStore implements AutoCloseable {
     }
 
     /**
-     * Remembers whether a plugin shall run.
+     * Records the desired state of a plugin in the metadata.
      *
-     * @throws RefusedException the metadata did not take it
+     * @throws RefusedException if the metadata change fails
      */
     void want(PluginDescriptor descriptor, Wanted wanted) {
         PluginEntry entry = catalog.entry(descriptor.id());
@@ -215,9 +219,9 @@ public final class BundleStore implements AutoCloseable {
     }
 
     /**
-     * Makes a plugin count no more, also if it came with the broker.
+     * Records in the metadata that a plugin is uninstalled, even if it is shipped with the broker.
      *
-     * @throws RefusedException the metadata did not take it
+     * @throws RefusedException if the metadata change fails
      */
     void forget(PluginDescriptor descriptor) {
         String id = descriptor.id();
@@ -229,8 +233,8 @@ public final class BundleStore implements AutoCloseable {
     }
 
     /**
-     * Deletes bundles that count no more. Only right behind a change that was committed: a node
-     * that knows the metadata of yesterday would delete what was installed since.
+     * Deletes unused bundles. Call it only directly after a committed change, because a node with
+     * stale metadata would delete bundles that were installed since.
      */
     void tidy() {
         try {
@@ -240,17 +244,19 @@ public final class BundleStore implements AutoCloseable {
             for (PluginEntry entry : catalog.entries()) {
                 List<String> counting = names.stream().filter(it -> isOf(entry, it)).toList();
                 if (unused.containsAll(counting)) {
-                    unused.removeAll(counting); // it runs from the next start on
+                    unused.removeAll(counting); // It is used from the next start on.
                 }
             }
             unused.forEach(this::drop);
             dropLoneSignatures();
         } catch (IOException stay) {
-            LOG.warn("Old bundles in data/plugins cannot be found: {}", stay.toString());
+            LOG.warn(
+                    "Could not list data/plugins, so unused bundles are not deleted: {}",
+                    stay.toString());
         }
     }
 
-    /** A crash may leave one: it is written before its jar and deleted after it. */
+    /** Deletes signature files that have no jar, which a crash can leave behind. */
     private void dropLoneSignatures() throws IOException {
         for (String name : data.list(DIRECTORY)) {
             if (name.endsWith(".jar.sig")
@@ -306,13 +312,13 @@ public final class BundleStore implements AutoCloseable {
             wanted.remove(entry.id());
             String fault = find(entry, wanted);
             if (fault != null) {
-                space.forgetCache(); // Felix' complaint about a file that is gone helps nobody
+                space.forgetCache(); // Avoids Felix's unhelpful error about the missing file.
                 absent.add(AbsentUnit.of(entry, fault));
             }
         }
     }
 
-    /** Adds the file of the entry; or says why there is none. */
+    /** Adds the entry's bundle to {@code wanted} and returns null, or returns why it cannot. */
     private @Nullable String find(PluginEntry entry, Map<String, Judged> wanted)
             throws IOException {
         String fault = "data/plugins holds no bundle with the hash " + entry.hash();
@@ -331,7 +337,9 @@ public final class BundleStore implements AutoCloseable {
         return fault;
     }
 
-    /** The hash is what was installed; whether its signer is still trusted is asked anew. */
+    /**
+     * Checks again that the signer of an unchanged bundle is trusted. Returns the error or null.
+     */
     private @Nullable String judge(PluginEntry entry, BundleFile file, Map<String, Judged> wanted)
             throws IOException {
         try {
@@ -361,7 +369,7 @@ public final class BundleStore implements AutoCloseable {
         return stem(descriptor.id(), descriptor.version(), hash);
     }
 
-    /** Enough of the hash to tell files apart; the whole of it is checked. */
+    /** Builds a file name from a prefix of the hash. The full hash is verified separately. */
     private static String stem(String id, String version, String hash) {
         String digits = hash.substring(hash.indexOf(':') + 1);
         return "%s-%s-%s"
@@ -382,11 +390,11 @@ public final class BundleStore implements AutoCloseable {
         try {
             bundle(name).delete();
         } catch (IOException stays) {
-            LOG.warn("data/plugins/{}, which nobody needs, cannot be deleted: {}", name, stays);
+            LOG.warn("Could not delete the unused file data/plugins/{}: {}", name, stays);
         }
     }
 
-    /** Uploads of an earlier process, and its heap. */
+    /** Deletes the uploads and heap dumps of an earlier process. */
     private void dropLeftovers() throws IOException {
         for (String name : data.list(DIRECTORY)) {
             if (name.startsWith(UPLOAD) || name.endsWith(".hprof")) {

@@ -13,9 +13,9 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.util.Map;
 
-/** Whether a bundle that somebody brought may run, by who signed it. Any thread. */
+/** Decides from its signature whether a bundle installed by an operator may run. Thread-safe. */
 public final class BundleTrust {
-    /** The JDK holds the whole message, three times over. */
+    /** The maximum size of a signed bundle. The JDK keeps three copies of it while verifying. */
     private static final long MAX_BYTES = 64L << 20;
 
     private final TrustedKeys keys;
@@ -23,8 +23,10 @@ public final class BundleTrust {
     private final OfferedBundles offered;
 
     /**
-     * @param offered trusted like the broker, which they came with
-     * @param required whether a bundle without a signature is refused
+     * Creates the verifier.
+     *
+     * @param offered the optional bundles shipped with the broker, which are always trusted
+     * @param required whether an unsigned bundle is refused
      */
     public BundleTrust(TrustedKeys keys, OfferedBundles offered, boolean required) {
         this.keys = keys;
@@ -37,19 +39,20 @@ public final class BundleTrust {
     }
 
     /**
-     * Who answers for the bundle.
+     * Verifies and returns the origin of a bundle.
      *
-     * @throws RefusedException it is not to be trusted
+     * @throws RefusedException if the bundle is not trusted
      */
     Origin origin(BundleFile file) throws IOException {
         return offered.include(file) ? Origin.SHIPPED : new Origin(false, signer(file));
     }
 
     /**
-     * The name of the key that signed the bundle; null if nobody did and nobody need have. One at a
-     * time, for the memory it takes.
+     * Returns the name of the key that signed the bundle, or null if it is unsigned and that is
+     * allowed. Synchronized to limit memory use.
      *
-     * @throws RefusedException the signature fits no trusted key, or one is missing
+     * @throws RefusedException if the signature matches no trusted key, or a required one is
+     *     missing
      */
     synchronized @Nullable String signer(BundleFile file) throws IOException {
         byte[] signature = file.signature();
@@ -107,7 +110,7 @@ public final class BundleTrust {
                         .formatted(title(file), keys.title(), String.join(", ", trusted.keySet()));
     }
 
-    /** What is being uploaded has no name of its own yet. */
+    /** Returns the bundle's name for messages. An upload has only a temporary file name. */
     private static String title(BundleFile file) {
         String name = file.shortName();
         return name.startsWith(BundleStore.UPLOAD) ? "the bundle" : name;

@@ -11,7 +11,7 @@ import org.osgi.framework.wiring.BundleWiring;
 
 import java.util.List;
 
-/** A plugin in a bundle. */
+/** A plugin that is loaded from an OSGi bundle. */
 final class BundleUnit implements PluginUnit {
     private final BundleSpace space;
     private final Bundle bundle;
@@ -73,7 +73,8 @@ final class BundleUnit implements PluginUnit {
         try {
             bundle.stop(Bundle.STOP_TRANSIENT);
         } catch (BundleException failed) {
-            throw new IllegalStateException("bundle of " + descriptor().title(), failed);
+            throw new IllegalStateException(
+                    "cannot stop the bundle of " + descriptor().title(), failed);
         }
         space.refresh(bundle);
     }

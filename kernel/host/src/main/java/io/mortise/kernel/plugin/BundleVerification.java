@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.jar.Attributes;
 
 /**
- * Every static check of a bundle: what {@link BundleInspection} finds before each start, and what
- * takes a look at all that is in the jar, once, before it is installed. No class of it is loaded.
+ * All static checks of a bundle: those of {@link BundleInspection}, which run before each start,
+ * and those that scan the whole jar, which run once before installation. No class is loaded.
  */
 final class BundleVerification {
     private static final List<Map.Entry<String, String>> OPENINGS =
@@ -27,13 +27,11 @@ final class BundleVerification {
                     Map.entry("Require-Bundle", "it would see classes of another bundle"),
                     Map.entry("Fragment-Host", "it would become a part of another bundle"));
 
-    /**
-     * Optional imports of these are the JDK's and annotations'; as mortise-plugin-parent has it.
-     */
+    /** JDK and annotation packages that may be imported optionally, as in mortise-plugin-parent. */
     private static final List<String> OPTIONAL =
             List.of("org.jspecify.", "javax.", "org.ietf.", "org.w3c.dom.", "org.xml.sax.", "sun.");
 
-    /** JDK 1.1 was 45. */
+    /** The class file version minus the JDK's feature version. JDK 1.1 had version 45. */
     private static final int FIRST_CLASS_FILE = 44;
 
     private final BundleInspection inspection;
@@ -41,7 +39,9 @@ final class BundleVerification {
     private final ClassLoader loader;
 
     /**
-     * @param loader finds the class files of what the broker offers
+     * Creates the verifier.
+     *
+     * @param loader loads the class files of the packages that the broker exports
      */
     BundleVerification(BundleInspection inspection, SystemExports exports, ClassLoader loader) {
         this.inspection = inspection;
@@ -49,14 +49,14 @@ final class BundleVerification {
         this.loader = loader;
     }
 
-    /** What keeps a bundle from being installed; empty if nothing is known. */
+    /** Returns the problems that prevent installation, or an empty list if none were found. */
     List<String> faults(BundleFile file) {
         var faults = new ArrayList<String>();
         examine(file, file.contents(), faults);
         return faults;
     }
 
-    /** {@link #faults}, and what is wrong with licences, which is the operator's to judge. */
+    /** Returns the {@link #faults} and any licence problems, which do not prevent installation. */
     List<String> findings(BundleFile file) {
         BundleContents contents = file.contents();
         var findings = new ArrayList<String>();
@@ -85,8 +85,8 @@ final class BundleVerification {
         }
         if (scan.thirdParty() == null) {
             faults.add(
-                    " lacks META-INF/THIRD-PARTY.txt, which says under which licences the libraries"
-                            + " in it stand: build it with mortise-plugin-parent");
+                    " lacks META-INF/THIRD-PARTY.txt, which lists the licences of its libraries:"
+                            + " build it with mortise-plugin-parent");
         } else {
             Licences.libraryFaults(scan.thirdParty(), scan.libraries())
                     .forEach(fault -> faults.add(": " + fault));
@@ -101,7 +101,7 @@ final class BundleVerification {
         } catch (IOException | IllegalArgumentException unreadable) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
-                    "%s is no readable jar: %s; build or fetch it again"
+                    "%s is not a readable jar: %s; build or fetch it again"
                             .formatted(file.shortName(), PlainFailure.text(unreadable)));
         }
     }
@@ -162,7 +162,7 @@ final class BundleVerification {
         }
         if (!scan.preview().isEmpty()) {
             faults.add(
-                    "%s holds %d classes with preview features (%s), which this broker does not switch on: compile it without --enable-preview"
+                    "%s holds %d classes with preview features (%s), which this broker does not enable: compile it without --enable-preview"
                             .formatted(
                                     title,
                                     scan.preview().size(),

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.jar.Attributes;
 
-/** What a plugin may do beyond what its kind needs; its descriptor asks for it. */
+/** A permission beyond those of a plugin's kind, which the plugin requests in its descriptor. */
 public enum Capability {
     /** Read and change users and rules, for clients that administer them. */
     ACCESS_CONTROL;
@@ -17,14 +17,14 @@ public enum Capability {
     private static final String SECURITY = "io.mortise.spi.security";
     private static final Version STABLE = new Version("1.0.0");
 
-    /** As the descriptor writes it. */
+    /** Returns the name used in descriptors. */
     public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /**
-     * What a bundle may do unasked, because it was compiled when descriptors could not ask: it
-     * imports a version of the security package from before 1.0.
+     * Returns the capabilities granted implicitly to a bundle that predates capabilities, which is
+     * recognized by its import of a version of the security package before 1.0.
      */
     static Set<Capability> before(Attributes manifest) {
         String header = manifest.getValue("Import-Package");

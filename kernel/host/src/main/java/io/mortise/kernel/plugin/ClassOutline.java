@@ -12,16 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a class file says about its class, which is not loaded.
+ * The supertypes and instantiability of a class, read from its class file without loading it.
  *
- * @param parents superclass and interfaces, as binary names with slashes
- * @param fault why {@link java.util.ServiceLoader} cannot make one; null if it can
+ * @param parents the superclass and interfaces, as binary names with slashes
+ * @param fault why {@link java.util.ServiceLoader} cannot instantiate it, or null if it can
  */
 record ClassOutline(List<String> parents, @Nullable String fault) {
     /**
-     * Reads a class file.
+     * Parses a class file.
      *
-     * @throws IllegalArgumentException it is none
+     * @throws IllegalArgumentException if the bytes are not a valid class file
      */
     static ClassOutline read(byte[] file) {
         ClassModel model = ClassFile.of().parse(file);

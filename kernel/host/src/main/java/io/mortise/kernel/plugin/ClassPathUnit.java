@@ -15,14 +15,14 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 
 /**
- * A plugin on the flat class path: for embedding and tests. Its classes stay.
+ * A plugin on the flat class path, for embedded brokers and tests. It is never unloaded.
  *
- * @param root where descriptor and classes lie, as a code source names it
+ * @param root the code source location of its descriptor and classes
  */
 record ClassPathUnit(
         PluginDescriptor descriptor, String root, ClassLoader loader, BundleInspection inspection)
         implements PluginUnit {
-    /** Every plugin whose descriptor the loader finds. */
+    /** Returns a unit for every descriptor that the loader finds. */
     static List<PluginUnit> all(ClassLoader loader, BundleInspection inspection) {
         var units = new ArrayList<PluginUnit>();
         try {
@@ -41,7 +41,7 @@ record ClassPathUnit(
         return units;
     }
 
-    /** Whether the class lies beside the descriptor. */
+    /** Returns true if the class comes from the same jar or directory as the descriptor. */
     boolean owns(Class<?> type) {
         CodeSource source = type.getProtectionDomain().getCodeSource();
         return source != null && root.equals(source.getLocation().toString());
@@ -69,12 +69,12 @@ record ClassPathUnit(
 
     @Override
     public void close() {
-        // its classes are the application's own
+        // The classes belong to the application.
     }
 
     @Override
     public void uninstall() {
-        // it comes back with the class path
+        // A plugin cannot be removed from the class path.
     }
 
     @Override
@@ -82,7 +82,7 @@ record ClassPathUnit(
         return false;
     }
 
-    /** Of the jar that has the descriptor; classes as a build leaves them have none. */
+    /** Returns the manifest next to a descriptor, or empty attributes if there is none. */
     private static Attributes manifest(String descriptor) {
         try (InputStream in =
                 URI.create(base(descriptor) + JarFile.MANIFEST_NAME).toURL().openStream()) {
@@ -96,7 +96,7 @@ record ClassPathUnit(
         return descriptor.substring(0, descriptor.length() - PluginDescriptor.PATH.length());
     }
 
-    /** {@code jar:file:/x.jar!/META-INF/...} is in {@code file:/x.jar}. */
+    /** Converts {@code jar:file:/x.jar!/META-INF/...} to {@code file:/x.jar}. */
     private static String root(String url) {
         String base = base(url);
         return base.startsWith("jar:") && base.endsWith("!/")

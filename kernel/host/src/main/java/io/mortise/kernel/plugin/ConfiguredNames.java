@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * The names of listeners and plugins in mortise.yaml against the plugins that are there. A name may
- * wait for a plugin that is installed later; one that is nearly that of a present plugin would be
- * ignored for ever.
+ * Checks the listener and plugin names in mortise.yaml against the plugins that are present. An
+ * unknown name is allowed, because its plugin may be installed later. A likely misspelling of a
+ * known name is rejected, because it would never take effect.
  */
 public final class ConfiguredNames {
     private final Collection<PluginDescriptor> plugins;
@@ -29,10 +29,11 @@ public final class ConfiguredNames {
     }
 
     /**
-     * Checks them.
+     * Checks the names in a configuration.
      *
-     * @return what has no effect yet, in sentences
-     * @throws RefusedException a misspelt name, with its line and the right one
+     * @return a message for each name that has no effect yet
+     * @throws RefusedException if a name is misspelled; the message gives its line and the
+     *     correction
      */
     public static List<String> check(BrokerConfig config, Collection<PluginDescriptor> plugins) {
         var names = new ConfiguredNames(plugins);
@@ -62,7 +63,7 @@ public final class ConfiguredNames {
             if (said != null) {
                 names.addAll(said);
             } else if (plugin.kind() == PluginKind.PROTOCOL || plugin.kind() == PluginKind.ADMIN) {
-                return; // any name may be one of its own
+                return; // The plugin does not declare its listeners, so any name may be valid.
             }
         }
         for (ListenerConfig listener : listeners) {
@@ -81,7 +82,9 @@ public final class ConfiguredNames {
                     protocol,
                     names,
                     "plugin with the listener '" + protocol + "'",
-                    further ? "" : " (one more listener of a protocol names it by 'protocol:')");
+                    further
+                            ? ""
+                            : " (an additional listener of a protocol names it by 'protocol:')");
         }
     }
 

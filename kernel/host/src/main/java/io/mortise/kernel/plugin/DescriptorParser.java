@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Text of a descriptor to {@link PluginDescriptor}, or a refusal that names the file and every
- * field that is wrong.
+ * Parses JSON into a {@link PluginDescriptor}. An invalid descriptor is rejected with a message
+ * that names the file and every invalid field.
  */
 final class DescriptorParser {
     private static final Set<String> FIELDS =
@@ -48,9 +48,9 @@ final class DescriptorParser {
     }
 
     /**
-     * Parses.
+     * Parses and validates a descriptor.
      *
-     * @param file the bundle's name, for messages
+     * @param file the bundle's name, for error messages
      */
     static PluginDescriptor parse(String file, byte[] json) {
         try {
@@ -94,7 +94,7 @@ final class DescriptorParser {
         var capabilities = EnumSet.noneOf(Capability.class);
         Object field = fields.getOrDefault("capabilities", List.of());
         if (!(field instanceof List<?> names)) {
-            faults.add("has 'capabilities', which is no list of names");
+            faults.add("has 'capabilities', which is not a list of names");
             return capabilities;
         }
         for (Object name : names) {
@@ -125,7 +125,7 @@ final class DescriptorParser {
         if (fields.get("listeners") instanceof List<?> names) {
             return names.stream().map(String::valueOf).toList();
         }
-        faults.add("has 'listeners', which is no list of names");
+        faults.add("has 'listeners', which is not a list of names");
         return null;
     }
 
@@ -155,7 +155,7 @@ final class DescriptorParser {
                 ranges.put(entry.getKey(), range);
             } catch (IllegalArgumentException malformed) {
                 faults.add(
-                        "gives spi.%s the range '%s', which is none"
+                        "gives spi.%s the range '%s', which is not a valid version range"
                                 .formatted(entry.getKey(), range));
             }
         }
@@ -190,7 +190,7 @@ final class DescriptorParser {
                 var schema = new SettingSchema(entry.getKey(), setting, faults);
                 settings.put(entry.getKey(), schema.setting());
             } else {
-                faults.add("has the setting '" + entry.getKey() + "' that is no object");
+                faults.add("has the setting '" + entry.getKey() + "', which is not an object");
             }
         }
         return settings;
@@ -217,7 +217,7 @@ final class DescriptorParser {
             names.add(name);
         }
         if (!value.isEmpty()) {
-            faults.add("has '" + field + "': '" + value + "'; it is one of " + names);
+            faults.add("has '" + field + "': '" + value + "'; it must be one of " + names);
         }
         return type.getEnumConstants()[0];
     }
@@ -225,7 +225,7 @@ final class DescriptorParser {
     private boolean flag(String field) {
         Object value = fields.getOrDefault(field, false);
         if (!(value instanceof Boolean)) {
-            faults.add("has '" + field + "': '" + value + "'; it is true or false");
+            faults.add("has '" + field + "': '" + value + "'; it must be true or false");
         }
         return Boolean.TRUE.equals(value);
     }

@@ -4,5 +4,5 @@ package io.mortise.kernel.plugin;
 
 import org.jspecify.annotations.Nullable;
 
-/** What {@link RecordCaches} has the JDK remember. */
+/** The record with which {@link RecordCaches} displaces a plugin's record from the JDK's cache. */
 record FillerRecord(@Nullable FillerRecord content) {}

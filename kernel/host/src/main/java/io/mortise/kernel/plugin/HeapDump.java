@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 
 /**
- * A dump as HotSpot writes it (HPROF 1.0.2, 8-byte identifiers), read in passes: classes, texts and
- * roots are kept, objects are only told. One thread.
+ * Reads a HotSpot heap dump (HPROF 1.0.2 with 8-byte identifiers) in several passes. Classes,
+ * strings and GC roots are kept in memory, while objects are only passed to a visitor. Not
+ * thread-safe.
  */
 final class HeapDump {
     private static final int OBJECT = 2;
@@ -34,7 +35,7 @@ final class HeapDump {
     private LongPredicate wanted = type -> false;
     private boolean learnt;
 
-    /** A class: what it refers to itself, and where its objects refer to others. */
+    /** A class in the dump, with its own references and the field layout of its instances. */
     private record HeapClass(
             long id,
             long parent,
@@ -45,22 +46,22 @@ final class HeapDump {
 
     private record Field(String name, int type) {}
 
-    /** Told of objects. */
+    /** Receives the references between objects. */
     interface Visitor {
         /**
-         * A reference from one object to another; neither is 0.
+         * Called for a reference from one object to another. Neither identifier is 0.
          *
-         * @param strength of the referent of a {@link java.lang.ref.Reference} as its class says
-         * @param by a field's name, or an index
+         * @param strength STRONG, except for the referent of a {@link java.lang.ref.Reference}
+         * @param by the field's name, or {@code []} for an array element
          */
         void refers(long from, long to, Strength strength, String by);
     }
 
-    /** How a reference holds an object, the strongest first. */
+    /** The strength of a reference, strongest first. */
     enum Strength {
         STRONG,
         SOFT,
-        /** Weak, phantom or final: not at all. */
+        /** A weak, phantom or final reference, which does not keep the object alive. */
         WEAK
     }
 
@@ -70,7 +71,7 @@ final class HeapDump {
         learnt = true;
     }
 
-    /** What kind of root an object is, or null if it is none. */
+    /** Returns the kind of GC root that an object is, or null if it is not a root. */
     @Nullable String root(long object) {
         int kind = roots.get(object);
         return kind < 0 ? null : rootKinds.get(kind);
@@ -95,23 +96,21 @@ final class HeapDump {
         return at < 0 ? "?" : text(at).replace('/', '.');
     }
 
-    /** Tells every reference of every object and class. */
+    /** Visits every reference of every object and class. */
     void pass(Visitor visitor) throws IOException {
         pass(type -> true, visitor);
     }
 
-    /**
-     * As {@link #pass(Visitor)}, but of objects and arrays of these classes, and of classes, only.
-     */
+    /** Like {@link #pass(Visitor)}, but skips instances and arrays whose class does not match. */
     void pass(LongPredicate types, Visitor visitor) throws IOException {
         wanted = types;
         bytes.position(0);
         int character = bytes.get();
         while (character != 0) {
-            character = bytes.get(); // of the format's name
+            character = bytes.get(); // Skip the format name.
         }
         if (bytes.getInt() != Long.BYTES) {
-            throw new IOException("a heap with identifiers of another size than 8 bytes");
+            throw new IOException("the heap dump does not use 8-byte identifiers");
         }
         skip(8);
         while (bytes.hasRemaining()) {
@@ -127,7 +126,7 @@ final class HeapDump {
         if (tag == 0x0C || tag == 0x1C) {
             segment(start + length, visitor);
         } else if (tag == 0x01 && !learnt) {
-            texts.put(bytes.getLong(), start - 4); // behind the length
+            texts.put(bytes.getLong(), start - 4); // The position of the length field.
         } else if (tag == 0x02 && !learnt) {
             skip(4);
             long type = bytes.getLong();
@@ -162,7 +161,9 @@ final class HeapDump {
                 case 0x22 -> array(at, visitor);
                 case 0x23 ->
                         bytes.position(at + 18 + bytes.getInt(at + 13) * size(bytes.get(at + 17)));
-                default -> throw new IOException("a heap with tag " + tag + " at " + at);
+                default ->
+                        throw new IOException(
+                                "the heap dump has the unknown tag " + tag + " at byte " + at);
             }
         }
     }
@@ -202,7 +203,7 @@ final class HeapDump {
         }
     }
 
-    /** How strongly a class holds what its field of that name refers to. */
+    /** Returns the strength of a field named {@code referent} in instances of a class. */
     private Strength referent(long type) {
         int known = referents.get(type);
         if (known < 0) {
@@ -296,7 +297,7 @@ final class HeapDump {
             case 4, 8 -> 1;
             case 5, 9 -> 2;
             case 6, 10 -> 4;
-            default -> throw new IllegalStateException("no type of HPROF: " + type);
+            default -> throw new IllegalStateException("unknown HPROF type: " + type);
         };
     }
 }

@@ -11,27 +11,28 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks the heap of this process who holds objects that should be gone. */
+/** Analyzes a heap dump of this process to find the references that keep leaked objects alive. */
 final class HeapLook {
     private HeapLook() {}
 
     /**
-     * Who holds an object.
+     * The reference path that keeps an object alive.
      *
-     * @param strength of the weakest reference of the strongest path; WEAK: the object is gone
-     * @param path from a root to the object; empty if there is none
+     * @param strength the weakest reference on the strongest path; WEAK if the object is
+     *     unreachable
+     * @param path the path from a GC root to the object, or empty if there is none
      */
     record Holder(Strength strength, String path) {}
 
-    /** How a dump is told which objects are meant; there is one at a time. */
+    /** Marks the target objects in the dump. Only one instance is reachable at a time. */
     private record Sought(WeakReference<?>[] objects) {
         private static final String FIELD = "objects";
     }
 
     /**
-     * Who holds each object. The process stands still while its heap is written.
+     * Returns the holder of each object. The process is paused while the heap is dumped.
      *
-     * @param file for the dump; must not exist
+     * @param file the path for the dump, which must not exist
      */
     static List<Holder> holders(List<? extends WeakReference<?>> objects, Path file)
             throws IOException {
@@ -61,7 +62,9 @@ final class HeapLook {
         return new Holder(Strength.WEAK, "");
     }
 
-    /** From the record to its array, to the references in it, to what they refer to. */
+    /**
+     * Finds the targets' identifiers by following the marker record, its array and the referents.
+     */
     private static long[] targets(HeapDump dump, int count) throws IOException {
         long sought = dump.classOf(Sought.class.getName());
         long[] array = new long[1];

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Looks, from an object back to the roots, for the shortest path of references that keeps it in
- * memory. Costs a pass over the dump per step and memory for what leads to the object, not for the
- * whole heap. One thread, once.
+ * Finds the shortest reference path that keeps an object alive, by searching backwards from it to
+ * the GC roots. Each step takes one pass over the dump, and memory is needed only for the objects
+ * that lead to the target. Single-use and not thread-safe.
  */
 final class HeapPath {
-    /** Objects that lead to the one asked for; beyond that nobody could read the answer. */
+    /** The maximum number of objects to visit before the search gives up. */
     private static final int MOST_OBJECTS = 1 << 20;
 
     private final HeapDump dump;
@@ -26,7 +26,7 @@ final class HeapPath {
     private final LongIntMap found = new LongIntMap();
     private final List<Step> steps = new ArrayList<>();
 
-    /** An object, the one after it on the way to the target, and by what it refers to that. */
+    /** An object, the index of the next step towards the target, and the field that leads there. */
     private record Step(long object, int next, String by) {}
 
     private HeapPath(HeapDump dump, Strength weakest) {
@@ -34,9 +34,7 @@ final class HeapPath {
         this.weakest = weakest;
     }
 
-    /**
-     * The path from a root on, or null if there is none of references that are at least so strong.
-     */
+    /** Returns a path from a GC root with no reference weaker than {@code weakest}, or null. */
     static @Nullable String to(long target, HeapDump dump, Strength weakest) throws IOException {
         return new HeapPath(dump, weakest).search(target);
     }

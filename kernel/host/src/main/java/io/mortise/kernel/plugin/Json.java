@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * JSON as maps, lists, text, numbers and booleans. Streaming only: data binding costs a tenth of a
- * second of a lean start.
+ * Reads and writes JSON as maps, lists, strings, numbers and booleans. It uses only the streaming
+ * API, because data binding would add a tenth of a second to a minimal broker's startup.
  */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -26,9 +26,9 @@ public final class Json {
     private Json() {}
 
     /**
-     * Reads an object.
+     * Parses a JSON object.
      *
-     * @throws IOException this is no JSON object; the message says where
+     * @throws IOException if the text is not a JSON object; a syntax error includes its position
      */
     public static Map<String, @Nullable Object> object(byte[] text) throws IOException {
         try (JsonParser parser = FACTORY.createParser(text)) {

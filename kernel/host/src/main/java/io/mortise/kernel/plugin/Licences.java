@@ -12,13 +12,13 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Judges what a bundle says about licences: its own, and those of the libraries inside it. */
+/** Validates the licences that a bundle declares for itself and for the libraries inside it. */
 final class Licences {
-    /** What a bundle may hold; the build of mortise-plugin-parent has the same list. */
+    /** The licences allowed for bundled libraries. mortise-plugin-parent has the same list. */
     static final Set<String> ALLOWED =
             Set.of("Apache-2.0", "MIT", "BSD-2-Clause", "BSD-3-Clause", "CC0-1.0", "EPL-2.0");
 
-    /** The usual ones of SPDX's list; a plugin of one's own may stand under any. */
+    /** Common SPDX identifiers. A plugin itself may have any licence. */
     private static final Set<String> KNOWN =
             Set.of(
                     "0BSD",
@@ -59,14 +59,14 @@ final class Licences {
 
     private static final Pattern ONE = Pattern.compile("\\(([^()]*)\\) ");
 
-    /** Ends the version of a snapshot out of a repository; the jar's name says SNAPSHOT instead. */
+    /** The version suffix of a deployed snapshot. The jar's name has SNAPSHOT instead. */
     private static final Pattern DEPLOYED = Pattern.compile("-\\d{8}\\.\\d{6}-\\d+$");
 
     private static final Pattern WORD = Pattern.compile("[A-Za-z0-9.+-]+");
 
     private Licences() {}
 
-    /** What is wrong with an SPDX expression (SPDX 2.3, annex D), or null. */
+    /** Returns the error in an SPDX expression (SPDX 2.3, annex D), or null if it is valid. */
     static @Nullable String expressionFault(String expression) {
         boolean exception = false;
         for (String word : expression.replaceAll("[()]", " ").trim().split("\\s+", -1)) {
@@ -74,7 +74,7 @@ final class Licences {
             if (!operator && !exception && !known(word)) {
                 return fault(expression, word);
             }
-            exception = word.equals("WITH"); // a name of SPDX's other list follows
+            exception = word.equals("WITH"); // An SPDX exception identifier follows.
         }
         return null;
     }
@@ -86,7 +86,7 @@ final class Licences {
 
     private static String fault(String expression, String word) {
         String nearest = NearestName.of(word, KNOWN);
-        return "the licence '%s' holds '%s', which is no SPDX identifier known here: %swrite LicenseRef-NAME for one that SPDX does not list"
+        return "the licence '%s' holds '%s', which is not a known SPDX identifier: %swrite LicenseRef-NAME for one that SPDX does not list"
                 .formatted(
                         expression,
                         word,
@@ -94,10 +94,10 @@ final class Licences {
     }
 
     /**
-     * What is wrong with the list of libraries.
+     * Returns the problems in a bundle's list of libraries.
      *
-     * @param text of META-INF/THIRD-PARTY.txt, as license-maven-plugin writes it
-     * @param libraries jars in the bundle, by path
+     * @param text the contents of META-INF/THIRD-PARTY.txt, as license-maven-plugin writes it
+     * @param libraries the paths of the jars in the bundle
      */
     static List<String> libraryFaults(String text, Set<String> libraries) {
         var faults = new ArrayList<String>();
@@ -112,20 +112,20 @@ final class Licences {
         for (String library : libraries) {
             if (listed.stream().noneMatch(it -> names(it, library))) {
                 faults.add(
-                        "META-INF/THIRD-PARTY.txt has no line for %s: build the bundle anew with mortise-plugin-parent, or add one"
+                        "META-INF/THIRD-PARTY.txt has no line for %s: rebuild the bundle with mortise-plugin-parent, or add one"
                                 .formatted(library));
             }
         }
         return faults;
     }
 
-    /** A library that offers several licences is taken under the one that is allowed. */
+    /** Reports a library unless at least one of its licences is allowed. */
     private static void addForbidden(Matcher line, List<String> faults) {
         List<String> licences =
                 ONE.matcher(line.group(1)).results().map(it -> it.group(1)).toList();
         if (licences.stream().noneMatch(ALLOWED::contains)) {
             faults.add(
-                    "META-INF/THIRD-PARTY.txt says that %s:%s stands under %s; allowed are %s: use another library"
+                    "META-INF/THIRD-PARTY.txt says that %s:%s is licensed under %s; allowed are %s: use another library"
                             .formatted(
                                     line.group(2),
                                     line.group(3),
@@ -134,7 +134,7 @@ final class Licences {
         }
     }
 
-    /** {@code artifact:version}, with type and classifier between them if it has any. */
+    /** Returns true if {@code artifact[:type[:classifier]]:version} matches the jar's file name. */
     private static boolean names(String listed, String library) {
         String[] parts = listed.split(":", -1);
         String version = DEPLOYED.matcher(parts[parts.length - 1]).replaceFirst("-SNAPSHOT");

@@ -5,26 +5,28 @@ package io.mortise.kernel.plugin;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long the host waits for a plugin before it goes on without it, in nanoseconds.
+ * The timeouts for starting and stopping a plugin, in nanoseconds.
  *
- * @param drain how long a stopping plugin may take to say goodbye
- * @param call how long its start may take, and its stop beyond {@code drain}
- * @param storageCall the same for a storage engine, which reads its logs back after a crash
+ * @param drain the time for a stopping plugin to close its connections gracefully
+ * @param call the timeout for a start, and for a stop in addition to {@code drain}
+ * @param storageCall replaces {@code call} for a storage engine, which recovers logs after a crash
  */
 public record LifecycleLimits(long drain, long call, long storageCall) {
-    /** What a broker has. */
+    /** The timeouts that a broker uses by default. */
     public static final LifecycleLimits DEFAULT =
             new LifecycleLimits(
                     TimeUnit.SECONDS.toNanos(5),
                     TimeUnit.SECONDS.toNanos(60),
                     TimeUnit.MINUTES.toNanos(10));
 
-    /** Without a goodbye: for hosts whose plugins serve nobody. */
+    /** Returns a copy without drain time, for hosts whose plugins serve no clients. */
     public LifecycleLimits withoutDrain() {
         return new LifecycleLimits(0, call, storageCall);
     }
 
-    /** For plugins that wait for the broker's recovery while they start. */
+    /**
+     * Returns a copy with the storage timeout for all plugins, whose start may wait for recovery.
+     */
     public LifecycleLimits withTimeForRecovery() {
         return new LifecycleLimits(drain, storageCall, storageCall);
     }

@@ -23,7 +23,7 @@ import javax.management.InstanceNotFoundException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
-/** Proves that class loaders of stopped plugins are gone, and remembers those that are not. */
+/** Verifies that the class loaders of stopped plugins are garbage collected, and tracks leaks. */
 final class LoaderLeaks {
     private static final Logger LOG = LoggerFactory.getLogger(LoaderLeaks.class);
 
@@ -31,13 +31,15 @@ final class LoaderLeaks {
     private final List<Suspect> suspects = new ArrayList<>();
 
     /**
-     * @param dump where the heap may be written for a moment; must not exist
+     * Creates a tracker without known leaks.
+     *
+     * @param dump the path for a temporary heap dump, which must not exist
      */
     LoaderLeaks(Path dump) {
         this.dump = dump;
     }
 
-    /** A loader that nobody should hold any more. */
+    /** A class loader that should no longer be reachable. */
     static final class Suspect {
         private final String title;
         private final ReferenceQueue<ClassLoader> queue = new ReferenceQueue<>();
@@ -49,7 +51,7 @@ final class LoaderLeaks {
         }
     }
 
-    /** Null if the loader can be collected; otherwise what can be seen of who holds it. */
+    /** Returns null if the loader was collected, or else a message with its known holders. */
     synchronized @Nullable String check(Suspect suspect) {
         RecordCaches.forget();
         if (gone(suspect)) {
@@ -60,13 +62,14 @@ final class LoaderLeaks {
         return "classes of "
                 + suspect.title
                 + (holders.isEmpty()
-                        ? " did not go at once; mortise plugin doctor looks for what holds them"
+                        ? " were not unloaded immediately; run mortise plugin doctor to find what"
+                                + " holds them"
                         : " are still in memory; held by " + String.join(", ", holders));
     }
 
     /**
-     * What of earlier leaks is still there, and who holds it. Looks at the whole heap, for which
-     * the process stands still, where it cannot be seen otherwise.
+     * Describes the leaks that remain and what holds them. If no thread, security provider or MBean
+     * explains a leak, this dumps the heap, which pauses the process.
      */
     synchronized List<String> remaining() {
         suspects.removeIf(LoaderLeaks::gone);
@@ -97,11 +100,16 @@ final class LoaderLeaks {
                 switch (holders.get(i).strength()) {
                     case STRONG -> findings.add(held(suspect, path));
                     case SOFT -> findings.add(softly(suspect, path));
-                    case WEAK -> LOG.debug("classes of {} have gone meanwhile", suspect.title);
+                    case WEAK ->
+                            LOG.debug(
+                                    "The classes of {} have been unloaded in the meantime",
+                                    suspect.title);
                 }
             }
         } catch (IOException unreadable) {
-            LOG.warn("The heap cannot be looked at", unreadable);
+            LOG.warn(
+                    "Could not analyze a heap dump, so the cause of a plugin class leak is unknown",
+                    unreadable);
             unclear.forEach(
                     it -> findings.add(held(it, "something unknown: " + unreadable.getMessage())));
         }
@@ -115,8 +123,8 @@ final class LoaderLeaks {
     private static String softly(Suspect suspect, String path) {
         return "classes of "
                 + suspect.title
-                + " are held softly, by caches only: they go when memory is short, there is"
-                + " nothing to do ("
+                + " are held softly, by caches only: they are unloaded when memory is short, so"
+                + " there is nothing to do ("
                 + path
                 + ")";
     }
@@ -130,7 +138,7 @@ final class LoaderLeaks {
         }
     }
 
-    /** What can be seen without a look at the heap. */
+    /** Returns the holders that can be found without a heap dump. */
     private static List<String> holders(Suspect suspect) {
         var holders = new ArrayList<String>();
         ClassLoader loader = suspect.loader.get();

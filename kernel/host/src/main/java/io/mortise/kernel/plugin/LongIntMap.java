@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
-/** Numbers by identifiers other than 0, without an object per entry. One thread. */
+/** A primitive hash map from non-zero long keys to int values. Not thread-safe. */
 final class LongIntMap {
     private long[] keys = new long[1 << 10];
     private int[] values = new int[1 << 10];
@@ -12,7 +12,7 @@ final class LongIntMap {
         return size;
     }
 
-    /** The number, or -1 if there is none. */
+    /** Returns the value for a key, or -1 if there is none. */
     int get(long key) {
         int slot = slot(key);
         return keys[slot] == key && key != 0 ? values[slot] : -1;

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The grammar of OSGi's manifest headers (OSGi core 8, 3.2.4): clauses of paths and parameters. */
+/** Parses OSGi manifest headers (OSGi Core 8, 3.2.4) into clauses of paths and parameters. */
 final class ManifestHeader {
     private ManifestHeader() {}
 

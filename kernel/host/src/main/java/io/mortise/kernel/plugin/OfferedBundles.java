@@ -18,8 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Bundles that came with the broker and run only where somebody installs them. A file is named
- * after its plugin and version: {@code mortise-connector-redis-0.4.0.jar}. Any thread.
+ * The optional bundles that are shipped with the broker but run only once an operator installs
+ * them. Each file is named after its plugin and version, such as {@code
+ * mortise-connector-redis-0.4.0.jar}. Thread-safe.
  */
 public final class OfferedBundles {
     private static final Pattern NAME = Pattern.compile("(?:mortise-)?([a-z0-9-]+?)-[0-9].*\\.jar");
@@ -27,21 +28,24 @@ public final class OfferedBundles {
     private final @Nullable Path directory;
 
     /**
-     * @param directory null: there are none; it may be absent, too
+     * Creates a view of the bundles in a directory.
+     *
+     * @param directory the directory, which need not exist, or null if there are no optional
+     *     bundles
      */
     public OfferedBundles(@Nullable Path directory) {
         this.directory = directory;
     }
 
-    /** Ids of their plugins. */
+    /** Returns the plugin ids of the optional bundles. */
     Set<String> ids() {
         return byId().keySet();
     }
 
     /**
-     * The bundle of a plugin.
+     * Returns the bundle of a plugin.
      *
-     * @throws RefusedException there is none
+     * @throws RefusedException if no optional bundle has this id
      */
     BundleFile find(String id) {
         Map<String, BundleFile> all = byId();
@@ -68,7 +72,7 @@ public final class OfferedBundles {
                                         : "; there are: " + String.join(", ", all.keySet())));
     }
 
-    /** Whether one of them is the same, byte for byte. */
+    /** Returns true if the file is identical to one of the optional bundles. */
     boolean include(BundleFile file) throws IOException {
         for (BundleFile offered : byId().values()) {
             if (offered.size() == file.size() && offered.hash().equals(file.hash())) {
@@ -92,7 +96,7 @@ public final class OfferedBundles {
                 }
             }
         } catch (IOException absent) {
-            found.clear(); // nothing is offered
+            found.clear(); // The directory is missing or unreadable.
         }
         return found;
     }

@@ -5,15 +5,15 @@ package io.mortise.kernel.plugin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who answers for a plugin.
+ * The provenance of a plugin.
  *
- * @param shipped it came with the broker, and is trusted like it
- * @param signer name of the trusted key that signed it; null if it is unsigned, or shipped
+ * @param shipped true if it is shipped with the broker and therefore trusted
+ * @param signer the name of the trusted key that signed it, or null if it is unsigned or shipped
  */
 record Origin(boolean shipped, @Nullable String signer) {
-    /** It came with the broker, or is of the application that embeds it. */
+    /** A plugin that is shipped with the broker or belongs to the embedding application. */
     static final Origin SHIPPED = new Origin(true, null);
 
-    /** It is not there. */
+    /** A plugin whose bundle is unavailable. */
     static final Origin UNKNOWN = new Origin(false, null);
 }

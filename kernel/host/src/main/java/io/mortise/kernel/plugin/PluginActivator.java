@@ -5,9 +5,8 @@ package io.mortise.kernel.plugin;
 import java.util.List;
 
 /**
- * How the kernel starts what plugins provide, one activator per SPI interface. {@link #start} and
- * {@link ActivePlugin#stop} run on the plugin's own life-cycle thread, with its loader as context
- * loader.
+ * Starts the providers of one SPI interface. {@link #start} and {@link ActivePlugin#stop} run on a
+ * lifecycle thread of the plugin, whose context class loader is the plugin's loader.
  *
  * @param <P> the SPI interface
  */
@@ -16,39 +15,41 @@ public interface PluginActivator<P> {
     Class<P> service();
 
     /**
-     * Starts. What must be taken back is registered with the scope, which the host closes when this
-     * throws, and after a stop.
+     * Starts a provider. Resources that need cleanup are registered with the scope, which the host
+     * closes if this method throws and after the plugin stops.
      */
     ActivePlugin start(PluginScope scope, P provider) throws Exception;
 
-    /** What needs the plugin now, by name. */
+    /** Returns the names of the resources that currently depend on the plugin. */
     default List<String> users(String pluginId) {
         return List.of();
     }
 
-    /** What becomes of these when the plugin goes. */
+    /** Returns how these dependents behave without the plugin. */
     default Parting parting() {
         return Parting.BY_FORCE;
     }
 
-    /** How what needs a plugin is without it. */
+    /** How dependents behave without their plugin, which determines whether it may be removed. */
     enum Parting {
-        /** Waits while it is stopped; only an uninstall is refused, and may be forced. */
+        /** Dependents wait. A stop is allowed, but an uninstall must be forced. */
         WAITS,
-        /** Fails, retriably: neither stop nor uninstall, but the latter may be forced. */
+        /**
+         * Dependents fail with retriable errors. A stop is refused; an uninstall must be forced.
+         */
         BY_FORCE,
-        /** Must not be without it at all. */
+        /** Dependents require the plugin. A stop and even a forced uninstall are refused. */
         NEVER
     }
 
     /** A started provider. */
     interface ActivePlugin {
-        /** Whether it serves. Any thread. */
+        /** Returns true if the provider is ready to serve. Thread-safe. */
         default boolean ready() {
             return true;
         }
 
-        /** Ends it: drains for up to {@code drainNanos}, then closes. Called once. */
+        /** Drains the provider for up to {@code drainNanos}, then closes it. Called once. */
         void stop(long drainNanos) throws Exception;
     }
 }

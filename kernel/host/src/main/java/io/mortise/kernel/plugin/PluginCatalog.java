@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /**
- * What operators want of plugins, as the metadata has it. Any thread; changes block until they are
- * committed.
+ * The desired state of the plugins, as stored in the metadata. Thread-safe. Changes block until
+ * they are committed.
  */
 final class PluginCatalog {
     private final Metadata metadata;
@@ -41,9 +41,10 @@ final class PluginCatalog {
     }
 
     /**
-     * Changes what is wanted of a plugin; an entry that says no more than the default goes.
+     * Stores a plugin's desired state. An entry that equals the default is removed instead.
      *
-     * @throws RefusedException it was not committed, or METADATA_UNAVAILABLE: nobody knows
+     * @throws RefusedException if the change failed; after METADATA_UNAVAILABLE the outcome is
+     *     unknown
      */
     void put(PluginEntry entry) {
         if (entry.isDefault()) {
@@ -59,7 +60,7 @@ final class PluginCatalog {
         }
     }
 
-    /** Forgets a plugin, see {@link #put}. */
+    /** Removes a plugin's entry. Fails in the same way as {@link #put}. */
     void remove(String id) {
         if (entry(id) != null) {
             commit(new PluginRemoved(id));

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What {@code META-INF/mortise/plugin.json} says; known before any class of the plugin is loaded.
+ * The contents of {@code META-INF/mortise/plugin.json}, read before any plugin class is loaded.
  *
- * @param spi the SPI packages it needs, with their ranges, e.g. {@code [0.1,0.2)}
- * @param provides the SPI interfaces it implements, each with a file in META-INF/services
- * @param config its settings
- * @param exclusive two versions of it must never run at once: an upgrade stops the old one first
- *     (connections wait in the listener meanwhile)
- * @param optional it starts by itself only where mortise.yaml has settings for it
- * @param listeners names of the listeners that it opens, or null if it does not say
- * @param capabilities what it may do beyond what its kind needs
+ * @param spi the required SPI packages and their version ranges, such as {@code [0.1,0.2)}
+ * @param provides the implemented SPI interfaces, each with a file in META-INF/services
+ * @param config the schema of the plugin's settings
+ * @param exclusive true if two versions must never run concurrently; an upgrade then stops the old
+ *     one first, while new connections wait in the listener
+ * @param optional true if it starts automatically only when mortise.yaml has settings for it
+ * @param listeners the names of the listeners that it opens, or null if they are not declared
+ * @param capabilities the permissions that it needs beyond those of its kind
  */
 public record PluginDescriptor(
         String id,
@@ -34,7 +34,7 @@ public record PluginDescriptor(
         boolean optional,
         @Nullable List<String> listeners,
         Set<Capability> capabilities) {
-    /** Where it lies in the jar. */
+    /** The path of the descriptor in the jar. */
     public static final String PATH = "META-INF/mortise/plugin.json";
 
     public PluginDescriptor {
@@ -45,7 +45,7 @@ public record PluginDescriptor(
         capabilities = Set.copyOf(capabilities);
     }
 
-    /** The same plugin with these capabilities besides its own. */
+    /** Returns a copy with additional capabilities. */
     PluginDescriptor with(Set<Capability> more) {
         var all = new HashSet<>(capabilities);
         all.addAll(more);
@@ -54,23 +54,23 @@ public record PluginDescriptor(
                 listeners, all);
     }
 
-    /** {@code id version}, as messages name it. */
+    /** Returns the plugin's id and version, formatted for messages. */
     public String title() {
         return "plugin '" + id + "' " + version;
     }
 
-    /** When a new version takes over. */
+    /** Whether a new version takes effect immediately or at the next restart. */
     public enum Upgrade {
         LIVE,
         RESTART
     }
 
     /**
-     * One setting.
+     * The schema of one setting.
      *
      * @param type one of {@code string}, {@code integer}, {@code boolean}
-     * @param defaultValue null: may stay unset
-     * @param secret never shown
+     * @param defaultValue the default, or null if the setting may remain unset
+     * @param secret true if the value must never be displayed
      */
     public record Setting(String type, @Nullable String defaultValue, String doc, boolean secret) {}
 }

@@ -30,9 +30,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The plugins of this broker. Commands block until they are done and may be called by any thread
- * (operations on one plugin wait for each other); they are refused with a {@link RefusedException}
- * in plain words.
+ * Installs, starts, stops and upgrades the broker's plugins. Commands are blocking and thread-safe,
+ * and operations on the same plugin are serialized. A failed command throws a {@link
+ * RefusedException} with a message for the operator.
  */
 public final class PluginHost implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PluginHost.class);
@@ -48,11 +48,13 @@ public final class PluginHost implements AutoCloseable {
     private final Activators activators = new Activators();
     private final Map<String, PluginSlot> slots = new ConcurrentSkipListMap<>();
 
-    /** One change of what is installed at a time. */
+    /** Serializes installs, upgrades and uninstalls. */
     private final ReentrantLock changing = new ReentrantLock();
 
     /**
-     * @param settings a plugin's section of mortise.yaml, by id
+     * Creates a host without plugins.
+     *
+     * @param settings returns a plugin's section of mortise.yaml, by plugin id
      * @param hold keeps a plugin's sockets open while no version of it runs
      */
     public PluginHost(
@@ -73,12 +75,12 @@ public final class PluginHost implements AutoCloseable {
         this.leaks = new LoaderLeaks(store.heapDump());
     }
 
-    /** Says how providers of one SPI interface are started; before the first start. */
+    /** Registers the activator of an SPI interface. Call it before any plugin is started. */
     public void register(PluginActivator<?> activator) {
         activators.add(activator);
     }
 
-    /** Takes in plugins of the flat class path. */
+    /** Adds the selected plugins from the flat class path. */
     public void addClassPath(ClassLoader loader, Predicate<String> wanted) {
         for (PluginUnit unit : ClassPathUnit.all(loader, inspection)) {
             if (wanted.test(unit.descriptor().id())) {
@@ -88,7 +90,7 @@ public final class PluginHost implements AutoCloseable {
         }
     }
 
-    /** Takes in the bundles that came with the broker and those that operators installed. */
+    /** Adds the bundles that are shipped with the broker and those that operators installed. */
     public void addBundles() throws IOException {
         for (PluginUnit unit : store.units()) {
             slots.put(unit.descriptor().id(), slot(unit));
@@ -109,8 +111,8 @@ public final class PluginHost implements AutoCloseable {
     }
 
     /**
-     * Starts all plugins of these kinds that are wanted, side by side, and waits; one that fails is
-     * marked and keeps no other from starting.
+     * Starts all enabled plugins of these kinds in parallel and waits for them. A plugin that fails
+     * is marked FAILED and does not affect the others.
      */
     public void start(Set<PluginKind> kinds) throws InterruptedException {
         var starting = new ArrayList<PluginSlot>();
@@ -128,22 +130,22 @@ public final class PluginHost implements AutoCloseable {
         done.await();
     }
 
-    /** What each plugin says of itself, whether it runs or not. */
+    /** Returns the descriptors of all plugins, running or not. */
     public List<PluginDescriptor> descriptors() {
         return slots.values().stream().map(PluginSlot::descriptor).toList();
     }
 
-    /** All plugins, in order of id. */
+    /** Returns the status of all plugins, sorted by id. */
     public List<PluginStatus> list() {
         return slots.values().stream().map(PluginSlot::status).toList();
     }
 
-    /** One plugin. */
+    /** Returns the status of one plugin. */
     public PluginStatus status(String id) {
         return slot(id).status();
     }
 
-    /** Ids of active plugins that do not serve yet. */
+    /** Returns the ids of active plugins that are not ready to serve yet. */
     public List<String> notReady() {
         return slots.entrySet().stream()
                 .filter(entry -> !entry.getValue().ready())
@@ -151,15 +153,15 @@ public final class PluginHost implements AutoCloseable {
                 .toList();
     }
 
-    /** Ids of plugins that came with the broker and are not installed. */
+    /** Returns the ids of the optional shipped plugins that are not installed. */
     public List<String> offered() {
         return store.offered().ids().stream().filter(id -> !slots.containsKey(id)).toList();
     }
 
     /**
-     * {@link #receive(InputStream)} for a plugin that came with the broker.
+     * Like {@link #receive(InputStream)}, for an optional plugin that is shipped with the broker.
      *
-     * @throws RefusedException none of that id did
+     * @throws RefusedException if no optional plugin has this id
      */
     public BundleFile receiveOffered(String id) throws IOException {
         try (InputStream bundle = store.offered().find(id).stream()) {
@@ -167,16 +169,16 @@ public final class PluginHost implements AutoCloseable {
         }
     }
 
-    /** Writes a bundle below data/plugins, as it arrives; {@link #install} or another takes it. */
+    /** Streams a bundle to data/plugins, for a later {@link #install}, upgrade or verification. */
     public BundleFile receive(InputStream bundle) throws IOException {
         return receive(bundle, null);
     }
 
     /**
-     * {@link #receive(InputStream)}.
+     * Like {@link #receive(InputStream)}, with a signature.
      *
-     * @param signature 64 bytes by Ed25519 over the bundle, which is checked when it is taken; null
-     *     for none
+     * @param signature the bundle's 64-byte Ed25519 signature, which is verified when the bundle is
+     *     used, or null
      */
     public BundleFile receive(InputStream bundle, byte @Nullable [] signature) throws IOException {
         return store.receive(bundle, signature);
@@ -217,7 +219,7 @@ public final class PluginHost implements AutoCloseable {
         return slot.status();
     }
 
-    /** Puts a bundle from {@link #receive} in the place of the version that runs. */
+    /** Replaces the installed version of a plugin with a bundle from {@link #receive}. */
     public PluginStatus upgrade(BundleFile received) throws IOException {
         changing.lock();
         try {
@@ -254,7 +256,7 @@ public final class PluginHost implements AutoCloseable {
         return slot.status();
     }
 
-    /** What was done here may be undone by the next start. */
+    /** Builds the refusal for a change that was not committed, and that a restart may undo. */
     private static RefusedException unkept(String what, RefusedException refused) {
         return new RefusedException(
                 refused.refusal().reason(),
@@ -272,7 +274,7 @@ public final class PluginHost implements AutoCloseable {
         return slot.status();
     }
 
-    /** Stops a plugin; it stays stopped over a restart. */
+    /** Stops a plugin. It remains stopped after a broker restart. */
     public PluginStatus stop(String id) {
         PluginSlot slot = slot(id);
         slot.stop();
@@ -291,7 +293,8 @@ public final class PluginHost implements AutoCloseable {
     /**
      * Stops and removes a plugin.
      *
-     * @param forced also if it is needed, unless by something that must not be without it
+     * @param forced true to remove it despite its dependents, except those that can never do
+     *     without it
      */
     public PluginStatus uninstall(String id, boolean forced) {
         changing.lock();
@@ -306,7 +309,7 @@ public final class PluginHost implements AutoCloseable {
         }
     }
 
-    /** {@link #uninstall(String, boolean)}, refused while anything needs the plugin. */
+    /** Calls {@link #uninstall(String, boolean)} unforced, so any dependent causes a refusal. */
     public PluginStatus uninstall(String id) {
         return uninstall(id, false);
     }
@@ -319,7 +322,7 @@ public final class PluginHost implements AutoCloseable {
         }
     }
 
-    /** Why a plugin does not run, in plain words, beginning with its name; null if it does. */
+    /** Returns a message that names the plugin and why it is not running, or null if it is. */
     public @Nullable String absence(String id) {
         PluginSlot slot = slots.get(id);
         if (slot == null) {
@@ -340,8 +343,8 @@ public final class PluginHost implements AutoCloseable {
     }
 
     /**
-     * What is wrong with a received bundle, each with what to do; empty if nothing is known. All of
-     * it but licences would keep it from being installed.
+     * Returns the problems of a received bundle, each with a remedy, or an empty list. All except
+     * licence problems would prevent its installation.
      */
     public List<String> verify(BundleFile received) throws IOException {
         var findings = new ArrayList<String>();
@@ -355,18 +358,18 @@ public final class PluginHost implements AutoCloseable {
     }
 
     /**
-     * Name of the trusted key that signed a received bundle, or null.
+     * Returns the name of the trusted key that signed a received bundle, or null.
      *
-     * @throws RefusedException it is not to be trusted
+     * @throws RefusedException if the bundle is not trusted
      */
     public @Nullable String signer(BundleFile received) throws IOException {
         return store.origin(received).signer();
     }
 
     /**
-     * What installing a received bundle, or upgrading to it, would change.
+     * Returns the changes that installing or upgrading to a received bundle would make.
      *
-     * @throws RefusedException it is no bundle
+     * @throws RefusedException if the file is not a valid bundle
      */
     public PluginPlan plan(BundleFile received) {
         PluginDescriptor next = received.contents().descriptor();
@@ -382,7 +385,7 @@ public final class PluginHost implements AutoCloseable {
         store.discard(received);
     }
 
-    /** What is wrong with plugins, each in a sentence; empty if nothing is. */
+    /** Returns a message for each current plugin problem, or an empty list. */
     public List<String> doctor() {
         var findings = new ArrayList<String>();
         slots.values().forEach(PluginSlot::recheck);
@@ -401,14 +404,14 @@ public final class PluginHost implements AutoCloseable {
         return findings.stream().distinct().toList();
     }
 
-    /** Stops every plugin, protocols first, then the framework. */
+    /** Stops all plugins in the reverse of their start order, and then the OSGi framework. */
     @Override
     public void close() {
         stopKinds(Set.of(PluginKind.values()));
         store.close();
     }
 
-    /** Stops the plugins of these kinds, the last started first. */
+    /** Stops the plugins of these kinds, in the reverse of the order in which kinds are started. */
     public void stopKinds(Set<PluginKind> kinds) {
         var order = new TreeMap<PluginKind, List<PluginSlot>>();
         for (PluginSlot slot : slots.values()) {
@@ -488,7 +491,8 @@ public final class PluginHost implements AutoCloseable {
         try {
             slot.shutDown();
         } catch (RuntimeException failed) {
-            LOG.error("{} did not stop", slot.descriptor().title(), failed);
+            LOG.error(
+                    "{} failed to stop; the shutdown continues", slot.descriptor().title(), failed);
         }
     }
 

@@ -4,7 +4,7 @@ package io.mortise.kernel.plugin;
 
 import java.util.Locale;
 
-/** What a plugin does, in the order in which kinds are started. */
+/** The kind of a plugin. Kinds are started in the order of these constants. */
 public enum PluginKind {
     STORAGE,
     AUTH,
@@ -13,7 +13,7 @@ public enum PluginKind {
     PROTOCOL,
     ADMIN;
 
-    /** As the descriptor writes it. */
+    /** Returns the name used in descriptors. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }

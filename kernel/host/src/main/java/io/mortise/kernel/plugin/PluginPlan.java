@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What taking a bundle would change.
+ * The changes that installing a bundle would make.
  *
- * @param next what the bundle says of itself
- * @param installed the plugin of that id now; null if there is none
- * @param usedBy what needs that plugin now, by name
+ * @param next the bundle's descriptor
+ * @param installed the descriptor of the installed plugin with the same id, or null
+ * @param usedBy the names of the installed plugin's dependents
  */
 public record PluginPlan(
         PluginDescriptor next, @Nullable PluginDescriptor installed, List<String> usedBy) {
@@ -24,7 +24,7 @@ public record PluginPlan(
         usedBy = List.copyOf(usedBy);
     }
 
-    /** How the bundle stands to what is installed. */
+    /** How the bundle's version relates to the installed one. */
     public enum Action {
         INSTALL,
         UPGRADE,
@@ -32,7 +32,7 @@ public record PluginPlan(
         SAME
     }
 
-    /** Versions are compared number by number; {@code 1.0.0-SNAPSHOT} comes before 1.0.0. */
+    /** Compares the versions numerically. {@code 1.0.0-SNAPSHOT} is lower than 1.0.0. */
     public Action action() {
         if (installed == null) {
             return Action.INSTALL;
@@ -52,7 +52,7 @@ public record PluginPlan(
         }
     }
 
-    /** What it may do that the installed one may not. */
+    /** Returns the capabilities that the bundle has and the installed version does not. */
     public Set<Capability> newCapabilities() {
         Set<Capability> more = new HashSet<>(next.capabilities());
         if (installed != null) {
@@ -61,7 +61,7 @@ public record PluginPlan(
         return more;
     }
 
-    /** When it would take effect; a plugin that is new starts at once. */
+    /** Returns when the change would take effect. A new plugin starts immediately. */
     public Upgrade upgrade() {
         boolean later =
                 installed != null

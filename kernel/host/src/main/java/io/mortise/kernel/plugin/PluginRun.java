@@ -20,7 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** One run of one version of a plugin, from its start until nothing of it is left. */
+/** One run of one version of a plugin, from its start until its resources are released. */
 final class PluginRun {
     private static final Logger LOG = LoggerFactory.getLogger(PluginRun.class);
     private static final long THREADS_END_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -30,7 +30,7 @@ final class PluginRun {
     private final long callNanos;
     private @Nullable PluginScope scope;
 
-    /** Its start took too long: what still becomes active is stopped at once. */
+    /** Set if the start failed or timed out. A provider that starts later is stopped at once. */
     private volatile boolean givenUp;
 
     private PluginRun(PluginUnit unit, PluginScope scope, long callNanos) {
@@ -42,9 +42,9 @@ final class PluginRun {
     /**
      * Starts every provider of the unit.
      *
-     * @param callNanos how long its start may take, and its stop beyond what it has for draining
-     * @throws RefusedException in plain words: what is wrong, which plugin, what to do. Nothing of
-     *     the plugin is left running then
+     * @param callNanos the timeout for the start, and for the stop in addition to the drain time
+     * @throws RefusedException if the start fails; the message names the plugin, the problem and
+     *     the remedy, and the providers already started are stopped
      */
     static PluginRun start(
             PluginUnit unit,
@@ -90,9 +90,9 @@ final class PluginRun {
     }
 
     /**
-     * Stops, waits for the plugin's threads, gives up its classes.
+     * Stops the providers, waits for the plugin's threads and releases its classes. Called once.
      *
-     * @return the loader, which should be collectable now, and what went wrong; called once
+     * @return the class loader, which should now be collectable, and any problems
      */
     Ended stop(long drainNanos) {
         PluginScope ending = java.util.Objects.requireNonNull(scope);
@@ -119,7 +119,7 @@ final class PluginRun {
         return release(ending.loader(), faults);
     }
 
-    /** How a run ended. */
+    /** The result of a stop: the loader to check for a leak, if it is unloadable, and problems. */
     record Ended(LoaderLeaks.@Nullable Suspect suspect, List<String> faults) {}
 
     private Ended release(ClassLoader loader, List<String> faults) {
@@ -244,7 +244,7 @@ final class PluginRun {
     private static RefusedException providerRefusal(
             PluginDescriptor descriptor, ServiceConfigurationError broken) {
         Throwable cause = broken.getCause();
-        LOG.debug("Provider of {}", descriptor.title(), broken);
+        LOG.debug("Could not load a provider of {}", descriptor.title(), broken);
         return new RefusedException(
                 Reason.INVALID_REQUEST,
                 descriptor.title()

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The scheduler that a plugin sees: its loader is the context loader of its tasks, which end with
- * it.
+ * The scheduler given to a plugin. Tasks run with the plugin's loader as context class loader, and
+ * are cancelled when the plugin stops.
  */
 public final class PluginScheduler implements Scheduler, Registration {
     private final Scheduler scheduler;
@@ -51,7 +51,7 @@ public final class PluginScheduler implements Scheduler, Registration {
         return entry.unlessClosed();
     }
 
-    /** Cancels what has not begun and refuses new tasks; tasks under way run to their end. */
+    /** Cancels pending tasks and rejects new ones. Running tasks continue until they finish. */
     @Override
     public void close() {
         closed = true;
@@ -85,7 +85,7 @@ public final class PluginScheduler implements Scheduler, Registration {
         };
     }
 
-    /** A task that waits, so that stopping can cancel it. */
+    /** A delayed or periodic task, tracked so that it can be cancelled when the plugin stops. */
     private final class Timed implements Registration {
         private volatile Registration registration = () -> {};
 

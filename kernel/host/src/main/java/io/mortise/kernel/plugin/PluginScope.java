@@ -12,8 +12,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * What one run of a plugin holds of the kernel: closed in reverse order when it ends, however it
- * ends. Any thread.
+ * The kernel resources held by one run of a plugin. They are closed in reverse order when the run
+ * ends for any reason. Thread-safe.
  */
 public final class PluginScope implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PluginScope.class);
@@ -38,12 +38,12 @@ public final class PluginScope implements AutoCloseable {
         return config;
     }
 
-    /** Context loader for every thread that runs the plugin's code. */
+    /** Returns the context class loader for every thread that runs the plugin's code. */
     public ClassLoader loader() {
         return loader;
     }
 
-    /** Closes {@code registration} with the scope; at once if that is closed already. */
+    /** Closes {@code registration} when the scope closes, or immediately if it already has. */
     public <R extends Registration> R add(R registration) {
         synchronized (this) {
             if (!closed) {
@@ -69,7 +69,10 @@ public final class PluginScope implements AutoCloseable {
             try {
                 next.close();
             } catch (RuntimeException failed) {
-                LOG.error("Taking back what {} held failed", descriptor.title(), failed);
+                LOG.error(
+                        "Could not release a resource of {}; it may leak",
+                        descriptor.title(),
+                        failed);
             }
         }
     }

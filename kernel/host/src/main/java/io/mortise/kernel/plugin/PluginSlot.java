@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * One plugin, whatever version of it there is. Its lock is held over a whole operation, which may
- * take seconds; the status can be read meanwhile.
+ * The lifecycle of one plugin across its versions. The lock is held for a whole operation, which
+ * may take seconds, but the status can be read without it.
  */
 final class PluginSlot {
     private static final Logger LOG = LoggerFactory.getLogger(PluginSlot.class);
@@ -30,7 +30,9 @@ final class PluginSlot {
     private LoaderLeaks.@Nullable Suspect leaked;
 
     /**
-     * @param state of one that does not run yet
+     * Creates a slot for a plugin that is not running yet.
+     *
+     * @param state the initial state
      */
     PluginSlot(PluginHost host, PluginUnit unit, PluginState state) {
         this.host = host;
@@ -46,13 +48,13 @@ final class PluginSlot {
         return unit.descriptor();
     }
 
-    /** Whether it serves; true for one that is not active, which nobody waits for. */
+    /** Returns false only if the plugin is running but not ready to serve. */
     boolean ready() {
         PluginRun running = run;
         return running == null || running.ready();
     }
 
-    /** Starts it, or marks it FAILED with the reason, which is thrown too. */
+    /** Starts the plugin. On failure, marks it FAILED and throws the reason. */
     void start() {
         locked(
                 () -> {
@@ -64,7 +66,7 @@ final class PluginSlot {
                 });
     }
 
-    /** Stops it; its classes go. */
+    /** Stops the plugin and unloads its classes. Refused if a dependent needs it to run. */
     void stop() {
         locked(
                 () -> {
@@ -75,7 +77,7 @@ final class PluginSlot {
                 });
     }
 
-    /** Stops it without asking who uses it: the broker ends. */
+    /** Stops the plugin for a broker shutdown, without checking for dependents. */
     void shutDown() {
         locked(
                 () -> {
@@ -88,10 +90,10 @@ final class PluginSlot {
     }
 
     /**
-     * Stops and forgets it.
+     * Stops and uninstalls the plugin.
      *
-     * @param forced lets go of what can do without it
-     * @param forget makes it count no more; if this refuses, it is stopped only
+     * @param forced true to ignore dependents that can do without it
+     * @param forget records the removal in the metadata; if it throws, the plugin is only stopped
      */
     void uninstall(boolean forced, Runnable forget) {
         locked(
@@ -117,7 +119,7 @@ final class PluginSlot {
     }
 
     /**
-     * Puts {@code next} in the place of the present version; if it does not start, nothing changes.
+     * Replaces the current version with {@code next}, or keeps it if {@code next} fails to start.
      */
     void upgrade(PluginUnit next) {
         locked(
@@ -132,17 +134,17 @@ final class PluginSlot {
                 });
     }
 
-    /** Says why it was not started, though nothing is wrong. */
+    /** Records why a healthy plugin was not started. */
     void unused(String reason) {
         status = status(unit, status.state(), reason, null);
     }
 
-    /** Adds what an operator should know. */
+    /** Sets the status note for operators. */
     void note(String note) {
         status = status(unit, status.state(), status.reason(), note);
     }
 
-    /** Drops the note about a leak that is no more; a plugin under way is left for later. */
+    /** Clears the note of a leak that has ended. Does nothing while an operation is in progress. */
     void recheck() {
         if (!lock.tryLock()) {
             return;
@@ -188,7 +190,7 @@ final class PluginSlot {
         old.uninstall();
     }
 
-    /** Both must not run at once: connections wait in the sockets meanwhile. */
+    /** Stops the old version before starting the new one. Connections wait in the backlog. */
     private void replaceOneByOne(PluginUnit next) {
         PluginUnit old = unit;
         try (Registration held = host.hold(old.descriptor().id())) {
@@ -230,7 +232,7 @@ final class PluginSlot {
         }
     }
 
-    /** Ends the present run and proves that its classes go. */
+    /** Stops the current run and checks that its classes unload. Returns any problems, or null. */
     private @Nullable String end(PluginUnit ending) {
         PluginRun stopping = run;
         run = null;

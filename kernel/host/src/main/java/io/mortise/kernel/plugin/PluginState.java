@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
-/** Where a plugin is in its life. */
+/** The lifecycle state of a plugin. */
 public enum PluginState {
-    /** Its bundle is there; it was not started since. */
+    /** The bundle is installed but has not been started yet. */
     INSTALLED,
     ACTIVE,
-    /** An operator stopped it; it stays so over a restart. */
+    /** Stopped by an operator, which persists across restarts, or optional and not configured. */
     STOPPED,
-    /** It could not start, or not stop; the status says why. */
+    /** The plugin could not be started. Its status gives the reason. */
     FAILED
 }

@@ -7,15 +7,14 @@ import org.jspecify.annotations.Nullable;
 import java.util.Set;
 
 /**
- * A plugin as an operator sees it.
+ * The status of a plugin, as shown to operators.
  *
- * @param capabilities what it may do beyond what its kind needs
- * @param bundle its file, or {@code class path}
- * @param shipped it came with the broker
- * @param signer name of the trusted key that signed it; null if it is unsigned, or shipped
- * @param reason why it failed: what is wrong, which plugin, what to do; or why it was not started
- *     at all; or null
- * @param note what else should be known, e.g. an upgrade that waits for the restart, or a leak
+ * @param capabilities its permissions beyond those of its kind
+ * @param bundle its file name, or {@code class path}
+ * @param shipped true if it is shipped with the broker
+ * @param signer the name of the trusted key that signed it, or null if it is unsigned or shipped
+ * @param reason why it failed, with the remedy, or why it was not started; otherwise null
+ * @param note further information, such as a leak or an upgrade that awaits a restart, or null
  */
 public record PluginStatus(
         String id,

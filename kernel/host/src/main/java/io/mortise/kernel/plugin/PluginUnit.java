@@ -4,35 +4,34 @@ package io.mortise.kernel.plugin;
 
 import java.util.List;
 
-/**
- * One version of a plugin and the way to its classes. Called under its slot's lock, by one thread
- * at a time.
- */
+/** One version of a plugin and access to its classes. Called under the lock of its slot. */
 interface PluginUnit {
     PluginDescriptor descriptor();
 
     /** The bundle's file, or {@code class path}. */
     String file();
 
-    /** Who answers for it. */
+    /** Returns whether the plugin is shipped with the broker, and its signer. */
     Origin origin();
 
-    /** What keeps it from running here, in plain words, before anything is loaded. */
+    /** Returns the problems that prevent it from running, found without loading a class. */
     List<String> faults();
 
     /**
-     * Makes the classes available.
+     * Makes the classes available and returns their loader.
      *
-     * @throws io.mortise.spi.RefusedException it cannot be resolved; the message says why
+     * @throws io.mortise.spi.RefusedException if the bundle cannot be resolved
      */
     ClassLoader open();
 
-    /** Gives the classes up, so that the loader can be collected; nobody may use them any more. */
+    /**
+     * Releases the classes so that the loader can be collected. They must not be used afterwards.
+     */
     void close();
 
-    /** Forgets the bundle; only after {@link #close}. */
+    /** Removes the bundle from the framework. Call it only after {@link #close}. */
     void uninstall();
 
-    /** Whether {@link #close} lets the loader go: not so on a flat class path. */
+    /** Returns true if {@link #close} releases the loader, which it cannot on a flat class path. */
     boolean unloads();
 }

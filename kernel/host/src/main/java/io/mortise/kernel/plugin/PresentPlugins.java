@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The plugins that lie in directories, as far as a look at the files tells, without a broker. */
+/** Finds the plugins in the bundle directories by reading their files, without a running broker. */
 public final class PresentPlugins {
     private final Map<String, PluginDescriptor> byId = new TreeMap<>();
 
     /**
-     * Looks.
+     * Scans the directories.
      *
-     * @param shipped directory of the bundles that came with the broker
-     * @param installed {@code data/plugins}, which may be absent
+     * @param shipped the directory of the bundles shipped with the broker, or null
+     * @param installed {@code data/plugins}, which need not exist
      */
     public PresentPlugins(@Nullable Path shipped, Path installed) {
         if (shipped != null) {
@@ -41,7 +41,7 @@ public final class PresentPlugins {
                 }
             }
         } catch (IOException absent) {
-            // nothing is installed there
+            // The directory is missing or unreadable, so it provides no plugins.
         }
     }
 
@@ -50,15 +50,15 @@ public final class PresentPlugins {
             PluginDescriptor descriptor = file.contents().descriptor();
             byId.put(descriptor.id(), descriptor);
         } catch (RefusedException noPlugin) {
-            // a start logs it and goes on
+            // Skipped here. A starting broker logs the invalid file and continues.
         }
     }
 
     /**
-     * Checks what mortise.yaml says about plugins and their listeners.
+     * Validates the plugin and listener settings of mortise.yaml.
      *
-     * @return what has no effect yet, in sentences
-     * @throws RefusedException the first fault, in plain words
+     * @return a message for each setting that has no effect yet
+     * @throws RefusedException for the first invalid setting
      */
     public List<String> check(BrokerConfig config) {
         List<String> notes = new ArrayList<>(ConfiguredNames.check(config, byId.values()));

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The classes that META-INF/services names, and their parents as far as needed; none is loaded. */
+/**
+ * Checks that the classes listed in META-INF/services exist, can be instantiated and implement
+ * their service. It reads their class files and those of their supertypes without loading them.
+ */
 final class ProviderCheck {
     private final BundleFile file;
     private final BundleContents contents;
@@ -21,7 +24,9 @@ final class ProviderCheck {
     private final Map<String, ClassOutline> outlines = new HashMap<>();
 
     /**
-     * @param found class files of {@link #names} that the bundle holds
+     * Creates the check for one bundle.
+     *
+     * @param found the class files of {@link #names} that the bundle contains
      */
     ProviderCheck(
             BundleFile file, BundleContents contents, Map<String, byte[]> found, Offered offered) {
@@ -31,7 +36,7 @@ final class ProviderCheck {
         this.offered = offered;
     }
 
-    /** The classes named, as binary names with slashes. */
+    /** Returns the listed provider classes, as binary names with slashes. */
     static Set<String> names(BundleContents contents) {
         var names = new HashSet<String>();
         for (String service : contents.descriptor().provides()) {
@@ -80,7 +85,7 @@ final class ProviderCheck {
         }
     }
 
-    /** Whether the contract is among the parents, their parents and so on. */
+    /** Returns true if {@code contract} is a direct or indirect supertype of the class. */
     private boolean inherits(ClassOutline outline, String contract) {
         var seen = new HashSet<String>();
         Set<String> next = new HashSet<>(outline.parents());
@@ -104,7 +109,7 @@ final class ProviderCheck {
         return parents;
     }
 
-    /** What the broker offers comes from there, the rest from the bundle. */
+    /** Reads class outlines from the broker if it exports the class, or else from the bundle. */
     private void read(Set<String> names) {
         var inside = new HashSet<String>();
         for (String name : names) {
@@ -123,9 +128,9 @@ final class ProviderCheck {
     }
 
     /**
-     * Classes that the broker offers.
+     * The classes that the broker exports to plugins.
      *
-     * @param loader finds their class files
+     * @param loader loads their class files
      */
     record Offered(SystemExports exports, ClassLoader loader) {
         @Nullable ClassOutline find(String name) {

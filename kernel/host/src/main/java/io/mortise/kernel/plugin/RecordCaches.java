@@ -10,17 +10,17 @@ import java.lang.invoke.MethodType;
 import java.lang.runtime.ObjectMethods;
 
 /**
- * The JDK's memory of the last record type that was compared, hashed or shown: method handles in
- * {@link ObjectMethods} keep what they were adapted to for it, softly, until they are adapted to
- * another one. So the classes of a stopped plugin would stay until memory is short.
+ * Evicts plugin classes from a JDK cache. The method handles in {@link ObjectMethods} softly cache
+ * their adaptation to the last record type whose {@code equals}, {@code hashCode} or {@code
+ * toString} was linked. That would keep a stopped plugin's classes until memory is short.
  */
 final class RecordCaches {
-    /** Only types of loaders that may go are kept so: this one's stays, but is small. */
+    /** A record with its own small loader, as only types of unloadable loaders enter that cache. */
     private static final Class<?> FILLER = new FillerLoader().filler();
 
     private RecordCaches() {}
 
-    /** Has the JDK remember another record. */
+    /** Replaces the cached record type with the filler record. */
     static void forget() {
         try {
             MethodHandles.Lookup lookup =
@@ -44,7 +44,7 @@ final class RecordCaches {
         ObjectMethods.bootstrap(lookup, method, type, FILLER, "content", content);
     }
 
-    /** Defines {@link FillerRecord} once more. */
+    /** Defines a second copy of {@link FillerRecord}. */
     private static final class FillerLoader extends ClassLoader {
         FillerLoader() {
             super("filler", RecordCaches.class.getClassLoader());

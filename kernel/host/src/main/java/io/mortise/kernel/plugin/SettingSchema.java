@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One entry of a descriptor's {@code config}.
+ * Parses one entry of a descriptor's {@code config}.
  *
- * @param faults gets what is wrong with it
+ * @param faults the list to which validation errors are added
  */
 record SettingSchema(String key, Map<?, ?> fields, List<String> faults) {
     private static final Set<String> FIELDS = Set.of("type", "default", "doc", "secret");
@@ -38,15 +38,18 @@ record SettingSchema(String key, Map<?, ?> fields, List<String> faults) {
         }
         if (!TYPES.contains(type)) {
             faults.add(
-                    "gives the setting '%s' the type '%s'; it is one of string, integer, boolean"
+                    "gives the setting '%s' the type '%s'; it must be one of string, integer, boolean"
                             .formatted(key, type));
         } else if (defaultValue != null && !SettingsCheck.fits(type, defaultValue)) {
             faults.add(
-                    "gives the setting '%s' the default '%s', which is no %s"
+                    "gives the setting '%s' the default '%s', which is not a valid %s"
                             .formatted(key, defaultValue, type));
         }
         if (secret != null && !(secret instanceof Boolean)) {
-            faults.add("says of the setting '" + key + "' neither true nor false for 'secret'");
+            faults.add(
+                    "gives the setting '"
+                            + key
+                            + "' a value for 'secret' that is neither true nor false");
         }
     }
 }

@@ -13,11 +13,11 @@ import io.mortise.spi.plugin.PluginConfig;
 import java.util.HashMap;
 import java.util.Locale;
 
-/** Settings from mortise.yaml against the schema in the descriptor. */
+/** Validates a plugin's settings from mortise.yaml against the schema in its descriptor. */
 final class SettingsCheck {
     private SettingsCheck() {}
 
-    /** Checked settings with defaults filled in, or a refusal that names the line to change. */
+    /** Returns the validated settings with defaults, or throws a refusal that names the setting. */
     static PluginConfig check(PluginDescriptor descriptor, PluginSection section) {
         PluginSection given = section.spelt(descriptor.config().keySet());
         var values = new HashMap<String, String>();
@@ -50,7 +50,8 @@ final class SettingsCheck {
         if (!fits(setting.type(), value)) {
             String shown = setting.secret() ? "(secret)" : "'" + value + "'";
             String hint = setting.type().equals("integer") ? Quantity.hint(key) : "";
-            throw refusal(line + " is " + shown + ", which is no " + setting.type() + hint);
+            throw refusal(
+                    line + " is " + shown + ", which is not a valid " + setting.type() + hint);
         }
         return value;
     }
@@ -65,7 +66,9 @@ final class SettingsCheck {
 
     private static String hint(PluginDescriptor descriptor, String key) {
         String nearest = NearestName.of(key, descriptor.config().keySet());
-        return nearest == null ? "; it has none like it" : "; did you mean '" + nearest + "'?";
+        return nearest == null
+                ? "; it has no setting with a similar name"
+                : "; did you mean '" + nearest + "'?";
     }
 
     private static RefusedException refusal(String message) {

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Classes of shared libraries whose static initialiser makes an exception, and with it keeps every
- * class on the stack for ever. They are initialised from here, before a plugin's thread is the
- * first to touch them and its classes stay in memory.
+ * Initializes shared library classes whose static initializer creates an exception. Its stack trace
+ * permanently references every class on the stack, so the classes of a plugin would leak if its
+ * code triggered the initialization.
  */
 final class SharedStatics {
     private static final List<String> ALWAYS =
@@ -25,7 +25,7 @@ final class SharedStatics {
 
     private SharedStatics() {}
 
-    /** Initialises what a plugin with these imports may reach. */
+    /** Initializes the classes that a plugin with these imports can reach. */
     static void prepare(String importHeader) {
         ALWAYS.forEach(SharedStatics::initialise);
         for (ManifestHeader.Clause clause : ManifestHeader.parse(importHeader)) {
@@ -42,7 +42,8 @@ final class SharedStatics {
         try {
             Class.forName(type, true, SharedStatics.class.getClassLoader());
         } catch (ClassNotFoundException notShared) {
-            throw new IllegalStateException(type + " is exported but not here", notShared);
+            throw new IllegalStateException(
+                    type + " is exported to plugins but is not on the class path", notShared);
         }
     }
 }

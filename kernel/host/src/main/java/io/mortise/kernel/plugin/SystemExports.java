@@ -21,13 +21,12 @@ import java.util.TreeMap;
 import java.util.jar.Manifest;
 
 /**
- * What the system bundle offers to plugins: the SPI, slf4j and Netty from the kernel's own class
- * path, each package under the version that its jar's manifest gives it, and the packages of the
- * JDK. Generated at start: a version written by hand would one day be wrong, and then nothing
- * resolves.
+ * The packages that the system bundle exports to plugins: the JDK's, and those of the SPI, slf4j
+ * and Netty from the kernel's class path, with the versions in their jars' manifests. The list is
+ * generated at startup, because an outdated hard-coded version would keep bundles from resolving.
  */
 public final class SystemExports {
-    /** A class of every jar that is offered; a jar that is absent offers nothing. */
+    /** One class from each exported jar, used to locate it. A missing jar is skipped. */
     private static final List<String> ANCHORS =
             List.of(
                     "io/mortise/spi/Refusal",
@@ -45,9 +44,9 @@ public final class SystemExports {
                     "io/netty/channel/epoll/Epoll");
 
     /**
-     * The last 0.x versions of SPI packages that are stable since. They are offered beside the
-     * present ones, because plugins that were compiled against them import them by these numbers;
-     * {@code OlderPluginsTest} runs such plugins.
+     * The last 0.x versions of the SPI packages that are now stable. They are exported in addition
+     * to the current versions, because plugins compiled against them import these versions. {@code
+     * OlderPluginsTest} runs such plugins.
      */
     private static final Map<String, Version> BEFORE_STABLE =
             Map.of(
@@ -66,7 +65,9 @@ public final class SystemExports {
         this.platform = platform;
     }
 
-    /** Reads the manifests of the jars that {@code loader} finds the anchors in. */
+    /**
+     * Reads the exports from the manifests of the jars in which {@code loader} finds the anchors.
+     */
     public static SystemExports of(ClassLoader loader) {
         var offered = new TreeMap<String, Set<Version>>();
         var seen = new HashSet<String>();
@@ -92,9 +93,9 @@ public final class SystemExports {
     }
 
     /**
-     * A plugin that implements one of the kernel's interfaces, to wrap it say, imports only the
-     * minor version that it was compiled against. Later ones add default methods, so it still
-     * works.
+     * Adds all earlier minor versions. A plugin that implements a kernel-provided interface, for
+     * example to wrap it, imports only the minor version that it was compiled against. Later
+     * versions only add default methods, so the plugin still works.
      */
     private static void addEarlierMinors(Set<Version> versions) {
         Version present = Collections.max(versions);
@@ -103,7 +104,7 @@ public final class SystemExports {
         }
     }
 
-    /** For the framework property {@code org.osgi.framework.system.packages.extra}. */
+    /** Returns the value for {@code org.osgi.framework.system.packages.extra}. */
     public String header() {
         var header = new StringBuilder();
         offered.forEach(
@@ -116,13 +117,13 @@ public final class SystemExports {
         return header.toString();
     }
 
-    /** The highest version offered of a package, or null. */
+    /** Returns the highest exported version of a package, or null. */
     @Nullable Version version(String name) {
         Set<Version> versions = offered.get(name);
         return versions == null ? null : versions.stream().max(Version::compareTo).orElseThrow();
     }
 
-    /** Whether an import of that package and range is met. */
+    /** Returns true if an import of the package with this version range can be satisfied. */
     boolean offers(String name, VersionRange range) {
         Set<Version> versions = offered.get(name);
         if (versions == null) {
@@ -131,7 +132,7 @@ public final class SystemExports {
         return versions.stream().anyMatch(range::includes);
     }
 
-    /** Whether the package is offered, in whichever version. */
+    /** Returns true if the package is exported in any version. */
     boolean names(String name) {
         return name.startsWith("java.") || offered.containsKey(name) || platform.contains(name);
     }

@@ -23,12 +23,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Whose plugins the operator trusts: Ed25519 public keys (X.509 SubjectPublicKeyInfo in PEM), one
- * file {@code NAME.pem} each. They are read at each use, so that a key counts as soon as it is
- * there and no longer than that.
+ * The Ed25519 public keys with which trusted plugins are signed, each in a file {@code NAME.pem}
+ * (X.509 SubjectPublicKeyInfo in PEM). They are read on every use, so adding or removing a key
+ * takes effect immediately.
  *
- * @param files in which the directory is; it may be absent
- * @param title of the directory, for messages
+ * @param files the layer that contains the key directory, which need not exist
+ * @param title the directory's name for messages
  */
 public record TrustedKeys(FileLayer files, String directory, String title) {
     private static final Logger LOG = LoggerFactory.getLogger(TrustedKeys.class);
@@ -37,7 +37,7 @@ public record TrustedKeys(FileLayer files, String directory, String title) {
     private static final String END = "-----END PUBLIC KEY-----";
     private static final int MAX_BYTES = 4_096;
 
-    /** By name. A file that is no such key is named in the log and left out. */
+    /** Returns the keys by name. A file with an invalid key is logged and skipped. */
     Map<String, PublicKey> read() {
         var keys = new TreeMap<String, PublicKey>();
         for (String name : names()) {
@@ -47,8 +47,8 @@ public record TrustedKeys(FileLayer files, String directory, String title) {
                     keys.put(id, key(text(directory + "/" + name)));
                 } catch (IOException | GeneralSecurityException | IllegalArgumentException wrong) {
                     LOG.warn(
-                            "{}/{} is no Ed25519 public key in PEM and does not count: {}; make one"
-                                    + " with openssl pkey -in KEY -pubout",
+                            "{}/{} is not an Ed25519 public key in PEM format and is ignored: {};"
+                                    + " create one with openssl pkey -in KEY -pubout",
                             title,
                             name,
                             wrong.toString());
@@ -63,7 +63,7 @@ public record TrustedKeys(FileLayer files, String directory, String title) {
             return files.list(directory);
         } catch (IOException unreadable) {
             LOG.warn(
-                    "{} cannot be read, no key in it counts: {}",
+                    "{} cannot be read, so none of its keys is trusted: {}",
                     title,
                     PlainFailure.text(unreadable));
             return List.of();

@@ -1,20 +1,20 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The plugin host: finds plugins in bundles or on the class path, starts and stops them, proves
- * that they are gone afterwards, and says in plain words what is wrong with one that fails. Only
- * this package names OSGi and Felix.
+ * The plugin host. It finds plugins in bundles or on the class path, starts and stops them,
+ * verifies that they are unloaded, and explains failures to the operator. No other package uses
+ * OSGi or Felix.
  *
  * <p>Imports {@code config}, {@code metadata}, {@code runtime}.
  *
  * <ul>
- *   <li>A plugin is given no more than its kind needs ({@code PluginAuthorityTest}).
- *   <li>Nothing of a stopped plugin stays, no thread, socket or class, or it is named ({@code
- *       PluginLifecycleTest}, {@code LoaderLeaksTest}).
- *   <li>What was installed, stopped or removed is so after a restart; a jar that was changed never
- *       runs ({@code InstalledPluginsTest}, {@code SignedPluginsTest}).
- *   <li>A jar is judged before any class of it is loaded ({@code BundleVerificationTest}, {@code
- *       DescriptorParserTest}).
+ *   <li>A plugin gets only the access that its kind needs ({@code PluginAuthorityTest}).
+ *   <li>A stopped plugin leaves no thread, socket or class behind, or else the leak is reported
+ *       ({@code PluginLifecycleTest}, {@code LoaderLeaksTest}).
+ *   <li>Installs, stops and removals persist across restarts, and a modified jar never runs ({@code
+ *       InstalledPluginsTest}, {@code SignedPluginsTest}).
+ *   <li>A jar is verified before any of its classes is loaded ({@code BundleVerificationTest},
+ *       {@code DescriptorParserTest}).
  * </ul>
  */
 @NullMarked

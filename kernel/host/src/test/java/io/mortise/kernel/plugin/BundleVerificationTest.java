@@ -191,9 +191,9 @@ class BundleVerificationTest {
         assertThat(findings(good().descriptor(text -> text.replace("Apache-2.0", "Apache-2"))))
                 .containsExactly(
                         "plugin 'toy' 1.0.0: META-INF/mortise/plugin.json: the licence 'Apache-2'"
-                                + " holds 'Apache-2', which is no SPDX identifier known here: did"
-                                + " you mean Apache-2.0? Or write LicenseRef-NAME for one that SPDX"
-                                + " does not list");
+                            + " holds 'Apache-2', which is not a known SPDX identifier: did you"
+                            + " mean Apache-2.0? Or write LicenseRef-NAME for one that SPDX does"
+                            + " not list");
         for (String fine :
                 List.of(
                         "LicenseRef-Acme-1",
@@ -208,9 +208,8 @@ class BundleVerificationTest {
     void theListOfLibrariesIsThere() throws Exception {
         assertThat(findings(good().without(LIST)))
                 .containsExactly(
-                        "plugin 'toy' 1.0.0 lacks META-INF/THIRD-PARTY.txt, which says under which"
-                                + " licences the libraries in it stand: build it with"
-                                + " mortise-plugin-parent");
+                        "plugin 'toy' 1.0.0 lacks META-INF/THIRD-PARTY.txt, which lists the"
+                            + " licences of its libraries: build it with mortise-plugin-parent");
     }
 
     @Test
@@ -231,7 +230,7 @@ class BundleVerificationTest {
                             + " under GPL-3.0-only or Own; allowed are Apache-2.0, BSD-2-Clause,"
                             + " BSD-3-Clause, CC0-1.0, EPL-2.0, MIT: use another library",
                         "plugin 'toy' 1.0.0: META-INF/THIRD-PARTY.txt has no line for lib/b-2.jar:"
-                                + " build the bundle anew with mortise-plugin-parent, or add one");
+                                + " rebuild the bundle with mortise-plugin-parent, or add one");
     }
 
     @Test
@@ -251,7 +250,7 @@ class BundleVerificationTest {
         byte[] whole = good().bytes();
         BundleFile torn = write(Arrays.copyOf(whole, whole.length * 2 / 3));
         assertThatThrownBy(() -> verification().findings(torn))
-                .hasMessageContaining("toy.jar is no readable jar: ");
+                .hasMessageContaining("toy.jar is not a readable jar: ");
     }
 
     private static TestBundle good() {

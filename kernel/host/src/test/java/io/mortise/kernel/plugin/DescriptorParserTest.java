@@ -56,23 +56,24 @@ class DescriptorParserTest {
             delimiter = '|',
             value = {
                 "\"echo\"|\"Echo!\"|has the id 'Echo!'",
-                "\"protocol\"|\"proto\"|has 'kind': 'proto'; it is one of [storage, auth,",
-                "[0.1,0.2)|[0.1|gives spi.io.mortise.spi.protocol the range '[0.1', which is none",
+                "\"protocol\"|\"proto\"|has 'kind': 'proto'; it must be one of [storage, auth,",
+                "[0.1,0.2)|[0.1|gives spi.io.mortise.spi.protocol the range '[0.1', which is not a"
+                        + " valid version range",
                 "\"provides\"|\"provide\"|has the unknown field 'provide'",
                 "\"integer\"|\"int\"|gives the setting 'size' the type 'int'",
                 "\"licence\": \"Apache-2.0\",|''|lacks the field 'licence'",
                 "{\"id\"|[\"id\"|is not a JSON object",
                 "1.2.3|1.2 3|has the version '1.2 3'; a version is 1 to 64 of",
                 "\"default\": 5|\"default\": \"5 MB\"|gives the setting 'size' the default '5 MB',"
-                        + " which is no integer",
-                "\"secret\": true|\"secret\": \"yes\"|says of the setting 'key' neither true nor"
-                        + " false for 'secret'",
+                        + " which is not a valid integer",
+                "\"secret\": true|\"secret\": \"yes\"|gives the setting 'key' a value for 'secret'"
+                        + " that is neither true nor false",
                 "\"doc\": \"How big.\"|\"docs\": \"How big.\"|gives the setting 'size' the unknown"
                         + " field 'docs'",
                 "\"access-control\"|\"root\"|asks for the capability 'root'; there are"
                         + " [access-control]",
-                "\"upgrade\": \"restart\"|\"exclusive\": \"no\"|has 'exclusive': 'no'; it is true"
-                        + " or false",
+                "\"upgrade\": \"restart\"|\"exclusive\": \"no\"|has 'exclusive': 'no'; it must be"
+                        + " true or false",
                 "spi.protocol\": \"[|spi.broker\": \"[|provides"
                         + " io.mortise.spi.protocol.ProtocolProvider, but gives no range for"
                         + " spi.io.mortise.spi.protocol",

@@ -36,8 +36,8 @@ class LoaderLeaksTest {
     void namesThePathOfStrongReferences() throws Exception {
         assertThat(leaks.check(loaded("plugin 'a' 1", Hold.STRONGLY)))
                 .isEqualTo(
-                        "classes of plugin 'a' 1 did not go at once; mortise plugin doctor looks"
-                                + " for what holds them");
+                        "classes of plugin 'a' 1 were not unloaded immediately; run mortise plugin"
+                                + " doctor to find what holds them");
         assertThat(leaks.remaining())
                 .singleElement()
                 .asString()
@@ -53,7 +53,8 @@ class LoaderLeaksTest {
 
     @Test
     void whatCachesHoldSoftlyIsNoLeak() throws Exception {
-        assertThat(leaks.check(loaded("plugin 'a' 1", Hold.SOFTLY))).contains("did not go at once");
+        assertThat(leaks.check(loaded("plugin 'a' 1", Hold.SOFTLY)))
+                .contains("were not unloaded immediately");
         assertThat(leaks.check(loaded("plugin 'b' 2", Hold.STRONGLY))).isNotNull();
         assertThat(leaks.remaining())
                 .hasSize(2)
@@ -62,8 +63,8 @@ class LoaderLeaksTest {
                         it ->
                                 it.startsWith(
                                         "classes of plugin 'a' 1 are held softly, by caches only:"
-                                            + " they go when memory is short, there is nothing to"
-                                            + " do"));
+                                            + " they are unloaded when memory is short, so there is"
+                                            + " nothing to do"));
     }
 
     @Test

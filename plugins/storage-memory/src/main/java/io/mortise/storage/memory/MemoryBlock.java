@@ -9,15 +9,15 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Whole batches back to back in one buffer. Written once, front to back, by the log's writer; what
- * a reader was lent never changes. Counts its users (the log itself, each slice) and returns its
- * bytes to the system and to the budget when the last is gone.
+ * A buffer of consecutive, complete batches. The log's writer only appends to it, so bytes that a
+ * reader has received never change. The block is reference-counted by the log and by each slice,
+ * and returns its memory to the system and the budget on the last release.
  *
- * <p>The bytes lie outside of the Java heap, where no collection copies them while a log grows,
- * each block in an arena of its own. Direct buffers would be returned only when a collection finds
- * them, one large region only when nobody reads any part of it. Blocks are not used again: a slice
- * that is read after it was closed fails instead of showing other records. Closing an arena waits
- * until every thread has passed a safe point, so logs let go of blocks without holding their lock.
+ * <p>Each block has its own off-heap arena, so the garbage collector does not copy it while a log
+ * grows. Direct buffers would be freed only by a garbage collection, and one large region only when
+ * no part of it is being read. Blocks are not reused, so reading a closed slice fails instead of
+ * returning other records. Closing an arena waits until every thread has passed a safepoint, so
+ * logs release blocks without holding their lock.
  */
 final class MemoryBlock {
     private final MemoryBudget budget;
@@ -50,8 +50,8 @@ final class MemoryBlock {
     }
 
     /**
-     * Where the batch begins whose last offset is at or past {@code offset}; {@link #size} if none
-     * is.
+     * Returns the position of the first batch whose last offset is at or after {@code offset}, or
+     * {@link #size} if there is none.
      */
     int positionOf(long offset) {
         int at = 0;
@@ -62,8 +62,9 @@ final class MemoryBlock {
     }
 
     /**
-     * Where a slice ends that begins at {@code from}: before {@code limit}, within {@code maxBytes}
-     * but for one batch.
+     * Returns the end position of a slice that starts at {@code from}. Its batches start before
+     * offset {@code limit} and fit into {@code maxBytes}, except that the first batch may be
+     * larger.
      */
     int endOfSlice(int from, long limit, int maxBytes) {
         int at = from;
@@ -82,8 +83,8 @@ final class MemoryBlock {
     }
 
     /**
-     * Forgets what lies past {@code position} and ends at or before {@code offset}; the caller
-     * appends to another block from now on.
+     * Truncates the block at {@code position}, with an end offset of at most {@code offset}. The
+     * caller must append to another block afterwards.
      */
     void cut(int position, long offset) {
         endOffset = Math.min(offset, offsetAt(position));
@@ -103,8 +104,8 @@ final class MemoryBlock {
     }
 
     /**
-     * The last one waits until every thread of the process has seen that the bytes are gone, some
-     * microseconds: not to be called under a lock that appends need.
+     * Releases a reference. The last release waits some microseconds until every thread has seen
+     * that the memory is freed, so do not call it under a lock that appends need.
      */
     void release() {
         if (users.decrementAndGet() == 0) {

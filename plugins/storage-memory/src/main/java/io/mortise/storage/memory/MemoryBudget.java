@@ -5,7 +5,7 @@ package io.mortise.storage.memory;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The bytes that all logs of one engine share. Any thread. */
+/** The memory limit that all logs and key-value spaces of one engine share. Thread-safe. */
 final class MemoryBudget {
     private final long maxBytes;
     private final AtomicLong used = new AtomicLong();
@@ -14,7 +14,7 @@ final class MemoryBudget {
         this.maxBytes = maxBytes;
     }
 
-    /** Takes bytes if there are as many. */
+    /** Reserves {@code bytes} and returns true, or returns false if that would exceed the limit. */
     boolean tryTake(int bytes) {
         boolean fits = used.addAndGet(bytes) <= maxBytes;
         if (!fits) {
@@ -24,9 +24,9 @@ final class MemoryBudget {
     }
 
     /**
-     * Takes memory or refuses.
+     * Reserves {@code bytes}, or throws if that would exceed the limit.
      *
-     * @param user for the message: whose, and at which offset
+     * @param user describes the log and offset, or the space, for the error message
      */
     void take(String user, int bytes) throws IOException {
         if (!tryTake(bytes)) {
@@ -34,11 +34,11 @@ final class MemoryBudget {
                     user
                             + " needs "
                             + bytes
-                            + " more bytes: the memory engine holds "
+                            + " more bytes, but the memory engine already uses "
                             + used.get()
-                            + " of its maxBytes "
+                            + " bytes and maxBytes is "
                             + maxBytes
-                            + "; raise maxBytes, delete what is not needed, or set whenFull to"
+                            + "; raise maxBytes, delete unneeded data, or set whenFull to"
                             + " drop-oldest");
         }
     }

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
-/** Logs that live as long as the engine is open. */
+/** A storage engine that keeps logs and key-value spaces in memory until it is closed. */
 final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming {
     private static final Pattern SPACE = Pattern.compile("[a-z0-9._-]{1,200}");
 
@@ -33,7 +33,10 @@ final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming 
     private final Registration usedGauge;
     private TrimListener listener = (log, start) -> {};
 
-    /** What was cut since it was last told; the writer thread's own. */
+    /**
+     * The logs that were trimmed since the listener was last notified. Used only by the writer
+     * thread.
+     */
     private final Set<MemoryLog> trimmed = new LinkedHashSet<>();
 
     MemoryEngine(long maxBytes, boolean dropOldest, Metrics metrics) {
@@ -46,7 +49,8 @@ final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming 
         usedGauge =
                 metrics.gauge(
                         "mortise_storage_memory_used_bytes",
-                        "Memory of all logs and spaces of the memory engine, lent slices included",
+                        "Memory used by all logs and key-value spaces of the memory engine,"
+                                + " including open slices",
                         budget::usedBytes);
     }
 
@@ -71,13 +75,14 @@ final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming 
     }
 
     /**
-     * Takes memory for a log, by the policy from the start of whichever log has most. Writer
-     * thread, with the log's lock: nobody else holds two of them.
+     * Reserves memory for a log. With {@code drop-oldest}, makes room by dropping the oldest blocks
+     * of the largest log. Called on the writer thread under the log's lock; no other thread holds
+     * the locks of two logs.
      */
     void take(MemoryLog log, int bytes) throws IOException {
         while (!budget.tryTake(bytes)) {
             if (!dropOldest || !dropOldest()) {
-                budget.take(log.where(), bytes); // says what is wrong
+                budget.take(log.where(), bytes); // throws an exception that explains the limit
                 return;
             }
         }
@@ -105,7 +110,7 @@ final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming 
         listener = told;
     }
 
-    /** Writer thread, without a lock. */
+    /** Notifies the listener of the trimmed logs. Called on the writer thread without a lock. */
     void tellTrimmed() {
         if (!trimmed.isEmpty()) {
             for (MemoryLog log : trimmed) {
@@ -120,9 +125,9 @@ final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming 
             throw new IllegalArgumentException(
                     "log "
                             + log
-                            + " asks for durability "
+                            + " requests durability "
                             + config.durability()
-                            + "; the memory engine gives MEMORY only");
+                            + ", but the memory engine supports only MEMORY");
         }
     }
 
@@ -135,11 +140,11 @@ final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming 
         }
     }
 
-    /** Nothing waits in memory for anything. */
+    /** Does nothing, because appends are not buffered. */
     @Override
     public void flush() {}
 
-    /** No log is of level DISK. */
+    /** Does nothing, because no log has durability DISK. */
     @Override
     public void force() {}
 
@@ -154,7 +159,10 @@ final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming 
     private static void requireName(String name) {
         if (!SPACE.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "'" + name + "' is no name of a space: 1 to 200 of a-z 0-9 . _ -");
+                    "'"
+                            + name
+                            + "' is not a valid space name: use 1 to 200 characters from a-z 0-9 ."
+                            + " _ -");
         }
     }
 

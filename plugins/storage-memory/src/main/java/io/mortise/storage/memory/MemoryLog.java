@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** One log: blocks of whole batches, the last one growing. One short lock; no I/O is under it. */
+/**
+ * An in-memory log: a list of blocks, the last of which receives appends. Guarded by one lock,
+ * which is held briefly and never during I/O.
+ */
 final class MemoryLog implements LogStorage {
     private static final int FIRST_BLOCK = 4 << 10;
     private static final int GREATEST_BLOCK = 256 << 10;
@@ -85,9 +88,9 @@ final class MemoryLog implements LogStorage {
             throw new IllegalArgumentException(
                     "log "
                             + name
-                            + " is led under epoch "
+                            + " has leader epoch "
                             + leaderEpoch
-                            + ", append carries "
+                            + ", but the append has the older epoch "
                             + epoch);
         }
         long next = endOffset;
@@ -104,18 +107,19 @@ final class MemoryLog implements LogStorage {
             throw new IllegalArgumentException(
                     "log "
                             + name
-                            + " ends at "
+                            + " ends at offset "
                             + endOffset
-                            + "; the append says "
+                            + " and rejects an append of offsets "
                             + baseOffset
                             + " to "
                             + end
-                            + " and holds whole batches in order up to "
+                            + ": its batches must continue the log and fill that range, and are"
+                            + " valid up to offset "
                             + next);
         }
     }
 
-    /** The log and where it ends, for messages. */
+    /** Describes the log and its end offset, for messages. */
     String where() {
         return "log " + name + ", at offset " + endOffset;
     }
@@ -142,9 +146,9 @@ final class MemoryLog implements LogStorage {
                 throw new OffsetOutOfRangeException(
                         "log "
                                 + name
-                                + " was asked for offset "
+                                + ": offset "
                                 + offset
-                                + ", it has "
+                                + " is outside the log's range of "
                                 + startOffset
                                 + " to "
                                 + endOffset);
@@ -165,7 +169,9 @@ final class MemoryLog implements LogStorage {
         }
     }
 
-    /** Index of the block that holds {@code offset}, which is below the end. */
+    /**
+     * Returns the index of the block that holds {@code offset}, which must be below the end offset.
+     */
     private int indexOf(long offset) {
         int low = 0;
         int high = blocks.size() - 1;
@@ -273,7 +279,7 @@ final class MemoryLog implements LogStorage {
         gone.forEach(MemoryBlock::release);
     }
 
-    /** Takes blocks out of the log; the caller releases them, without the lock. */
+    /** Removes blocks from the log. The caller releases them after unlocking. */
     private List<MemoryBlock> take(int from, int to) {
         List<MemoryBlock> range = blocks.subList(from, to);
         List<MemoryBlock> taken = List.copyOf(range);
@@ -282,7 +288,10 @@ final class MemoryLog implements LogStorage {
         return taken;
     }
 
-    /** Copies aside of the lock; begins anew if retention or truncation came in between. */
+    /**
+     * Builds the new blocks outside the lock, and retries if retention or truncation changed the
+     * old blocks in the meantime.
+     */
     @Override
     public void replace(long from, long to, List<ByteBuffer> batches) throws IOException {
         Replacement.check(name, from, to, batches);
@@ -302,7 +311,7 @@ final class MemoryLog implements LogStorage {
         }
     }
 
-    /** The blocks that the range lies in, which no longer grow. */
+    /** Retains and returns the blocks that overlap the range, and stops appends to them. */
     private List<MemoryBlock> retained(long from, long to) {
         lock.lock();
         try {
@@ -311,11 +320,11 @@ final class MemoryLog implements LogStorage {
                 throw new IllegalArgumentException(
                         "log "
                                 + name
-                                + " has "
+                                + " holds offsets "
                                 + startOffset
                                 + " to "
                                 + endOffset
-                                + "; "
+                                + ", so offsets "
                                 + from
                                 + " to "
                                 + to
@@ -341,7 +350,13 @@ final class MemoryLog implements LogStorage {
         if ((head < first.size && first.offsetAt(head) < from)
                 || (tail < last.size && last.offsetAt(tail) < to)) {
             throw new IllegalArgumentException(
-                    "log " + name + ": " + from + " or " + to + " is no boundary between batches");
+                    "log "
+                            + name
+                            + ": offset "
+                            + from
+                            + " or "
+                            + to
+                            + " is not at a batch boundary");
         }
         fresh.add(first.view(0, head));
         for (ByteBuffer run : batches) {
@@ -372,7 +387,7 @@ final class MemoryLog implements LogStorage {
         }
     }
 
-    /** Bytes of all blocks but the one that grows. */
+    /** Returns the size in bytes of all blocks except the one that receives appends. */
     long droppableBytes() {
         lock.lock();
         try {
@@ -387,15 +402,15 @@ final class MemoryLog implements LogStorage {
     }
 
     /**
-     * Moves the start behind the first block, if that does not grow; returns the bytes that it
-     * held.
+     * Drops the first block and advances the start offset, unless that block receives appends.
+     * Returns the number of bytes dropped.
      */
     int dropOldest() {
         MemoryBlock first;
         lock.lock();
         try {
             if (blocks.size() <= (blockOpen ? 1 : 0)) {
-                return 0; // retention was faster
+                return 0; // retention has already removed the block
             }
             first = take(0, 1).getFirst();
             startOffset = Math.max(startOffset, first.endOffset);
@@ -406,7 +421,7 @@ final class MemoryLog implements LogStorage {
         return first.size;
     }
 
-    /** Gives back all memory but what readers were lent. */
+    /** Frees the log's memory. Blocks with open slices are freed when those are closed. */
     void delete() {
         List<MemoryBlock> gone;
         lock.lock();
@@ -421,7 +436,7 @@ final class MemoryLog implements LogStorage {
         gone.forEach(MemoryBlock::release);
     }
 
-    /** The batches stay until the engine closes or deletes the log. */
+    /** Closes the log. Its batches are kept until the engine is closed or deletes the log. */
     @Override
     public void close() {
         lock.lock();

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Batches of one block; pins it. */
+/** A range of batches in one block. It retains the block until it is closed. */
 final class MemorySlice implements LogSlice {
     private final long baseOffset;
     private final long nextOffset;

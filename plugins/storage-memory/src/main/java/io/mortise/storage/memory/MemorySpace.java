@@ -18,11 +18,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A sorted map. The first write after a snapshot copies it, so the snapshot keeps the old one; the
- * keys and values themselves are shared and never written to.
+ * A key-value space backed by a sorted map. The first write after a snapshot copies the map, so the
+ * snapshot keeps the old one. Keys and values are shared and never modified.
  */
 final class MemorySpace implements KeyValueSpace {
-    /** What an entry costs beside its bytes, about. */
+    /** The approximate memory overhead of an entry in bytes. */
     private static final int ENTRY = 112;
 
     private final String name;
@@ -149,7 +149,7 @@ final class MemorySpace implements KeyValueSpace {
         states.forEach(State::close);
     }
 
-    /** Gives its bytes back. */
+    /** Removes all entries and returns their memory to the budget. */
     void delete() {
         lock.lock();
         try {
@@ -219,7 +219,8 @@ final class MemorySpace implements KeyValueSpace {
             require();
             Map.Entry<byte[], byte[]> entry = at;
             if (entry == null) {
-                throw new IllegalStateException("a scan of space " + name + " is at no key");
+                throw new IllegalStateException(
+                        "a scan of space " + name + " is not positioned at a key");
             }
             return entry;
         }

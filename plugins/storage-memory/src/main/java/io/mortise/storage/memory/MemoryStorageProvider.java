@@ -8,7 +8,7 @@ import io.mortise.spi.storage.StorageEngineProvider;
 
 import org.jspecify.annotations.Nullable;
 
-/** Offers the engine {@code memory}. */
+/** Provides the storage engine {@code memory}. */
 public final class MemoryStorageProvider implements StorageEngineProvider {
     @Override
     public String name() {
@@ -25,7 +25,7 @@ public final class MemoryStorageProvider implements StorageEngineProvider {
     private static boolean dropsOldest(@Nullable String whenFull) {
         if (whenFull != null && !whenFull.equals("refuse") && !whenFull.equals("drop-oldest")) {
             throw new IllegalArgumentException(
-                    "whenFull is '" + whenFull + "'; it may be 'refuse' or 'drop-oldest'");
+                    "whenFull is '" + whenFull + "', but must be 'refuse' or 'drop-oldest'");
         }
         return "drop-oldest".equals(whenFull);
     }

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The blocks that take the place of others in which some batches were replaced: what those held
- * before the range, the new batches, what they held behind it. One thread.
+ * Builds the blocks that result from replacing a range of batches. They hold the old batches before
+ * the range, the new batches, and the old batches after the range. Not thread-safe.
  */
 final class Replacement {
     private static final int BLOCK = 256 << 10;
@@ -29,7 +29,7 @@ final class Replacement {
         this.next = baseOffset;
     }
 
-    /** Refuses batches that are not whole, not in order or not within the range. */
+    /** Rejects batches that are incomplete, out of order or outside the range. */
     static void check(String log, long from, long to, List<ByteBuffer> batches) {
         long next = from;
         for (ByteBuffer run : batches) {
@@ -48,17 +48,18 @@ final class Replacement {
                 throw new IllegalArgumentException(
                         "log "
                                 + log
-                                + ": what is to replace "
+                                + ": the replacement for offsets "
                                 + from
                                 + " to "
                                 + to
-                                + " holds whole batches of that range in order up to "
+                                + " must be complete, ordered batches within that range, but is"
+                                + " valid only up to offset "
                                 + next);
             }
         }
     }
 
-    /** Adds batches that lie back to back. */
+    /** Adds a buffer of consecutive batches. */
     void add(ByteBuffer run) throws IOException {
         int from = run.position();
         for (int at = from; at < run.limit(); ) {
@@ -81,7 +82,7 @@ final class Replacement {
         }
     }
 
-    /** The blocks, which end at {@code endOffset}; at least one. */
+    /** Returns the new blocks, which end at {@code endOffset}. There is at least one. */
     List<MemoryBlock> finish(long endOffset) throws IOException {
         if (pendingBytes > 0 || blocks.isEmpty()) {
             endBlock(endOffset);
@@ -103,7 +104,7 @@ final class Replacement {
         next = endOffset;
     }
 
-    /** Gives back what was built. */
+    /** Releases the blocks that were built. */
     void discard() {
         blocks.forEach(MemoryBlock::release);
     }

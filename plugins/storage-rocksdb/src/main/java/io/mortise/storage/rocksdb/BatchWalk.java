@@ -9,7 +9,7 @@ import org.rocksdb.RocksIterator;
 
 import java.nio.ByteBuffer;
 
-/** Walks the batches of a log by their headers, without copying what is in them. One thread. */
+/** Iterates over the batch headers of a log without copying the records. Not thread-safe. */
 final class BatchWalk implements AutoCloseable {
     private final RocksIterator each;
     private final long number;
@@ -19,7 +19,7 @@ final class BatchWalk implements AutoCloseable {
     private int sizeInBytes;
     private boolean valid;
 
-    /** Stands at the first batch that ends at or past {@code offset}. */
+    /** Creates a walk at the first batch whose last offset is at or after {@code offset}. */
     BatchWalk(Database database, long number, long offset) throws RocksDBException {
         this.number = number;
         each = database.rocks.newIterator(database.data());

@@ -8,11 +8,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Checks of record batches. */
+/** Validates record batches. */
 final class Batches {
     private Batches() {}
 
-    /** Refuses an append that does not go on where the log ends. */
+    /** Rejects an append unless it consists of complete batches that continue the log. */
     static void checkAppend(String log, long logEnd, long base, long end, ByteBuffer batches) {
         long next = logEnd;
         int at = batches.position();
@@ -26,18 +26,19 @@ final class Batches {
             throw new IllegalArgumentException(
                     "log "
                             + log
-                            + " ends at "
+                            + " ends at offset "
                             + logEnd
-                            + "; the append says "
+                            + " and rejects an append of offsets "
                             + base
                             + " to "
                             + end
-                            + " and holds whole batches in order up to "
+                            + ": its batches must continue the log and fill that range, and are"
+                            + " valid up to offset "
                             + next);
         }
     }
 
-    /** Refuses batches that are not whole, not in order or not within the range. */
+    /** Rejects batches that are incomplete, out of order or outside the range. */
     static void checkReplacement(String log, long from, long to, List<ByteBuffer> batches) {
         long next = from;
         for (ByteBuffer run : batches) {
@@ -52,11 +53,12 @@ final class Batches {
                 throw new IllegalArgumentException(
                         "log "
                                 + log
-                                + ": what is to replace "
+                                + ": the replacement for offsets "
                                 + from
                                 + " to "
                                 + to
-                                + " holds whole batches of that range in order up to "
+                                + " must be complete, ordered batches within that range, but is"
+                                + " valid only up to offset "
                                 + next);
             }
         }
@@ -70,7 +72,7 @@ final class Batches {
                 && BatchHeader.lastOffset(bytes, at) >= BatchHeader.baseOffset(bytes, at);
     }
 
-    /** Whether a value is the batch that its key promises, unharmed. */
+    /** Returns true if a stored value is one intact batch whose last offset matches its key. */
     static boolean sound(byte[] value, long lastOffset) {
         ByteBuffer batch = ByteBuffer.wrap(value);
         if (!whole(batch, 0)

@@ -33,16 +33,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * One open RocksDB: four families of keys with one write-ahead log, which is handed to the
- * operating system when asked to and not at every write. Its owner sees to it that nobody uses it
- * once it is closed: native code would not notice.
+ * An open RocksDB instance with four column families and one write-ahead log. The write-ahead log
+ * is flushed to the operating system on request, not at every write. The owner must prevent any use
+ * after closing, because the native code does not detect it.
  *
- * <p>A value is a whole batch, the unit that the kernel reads and writes, not a record. Rounds are
- * not gathered in Java before they are written: readers see at once what was appended, so there
- * would be two places to read.
+ * <p>Each value is a whole batch rather than a record, because the kernel reads and writes batches.
+ * Appends are not buffered in Java: they must be readable at once, so readers would have to look in
+ * two places.
  */
 final class Database implements AutoCloseable {
-    /** What the families hold: see the README. */
+    /** The version of the data format, which the README describes. */
     private static final int FORMAT = 1;
 
     private static final byte[] FORMAT_KEY = {'f', 'o', 'r', 'm', 'a', 't'};
@@ -56,7 +56,7 @@ final class Database implements AutoCloseable {
     private final Statistics statistics;
     final RocksDB rocks;
 
-    /** Opens, making it if absent; replays what the write-ahead log holds. */
+    /** Opens the database, creating it if necessary, and replays its write-ahead log. */
     Database(String path, Settings settings) throws RocksDBException, IOException {
         try {
             cache = own(new LRUCache(settings.blockCacheBytes()));
@@ -73,7 +73,7 @@ final class Database implements AutoCloseable {
                             .setFilterPolicy(filter);
             var descriptors = new ArrayList<ColumnFamilyDescriptor>();
             for (String name : FAMILIES) {
-                // The batches' own family is the first, which RocksDB calls "default".
+                // Batches are stored in the first column family, which RocksDB calls "default".
                 long buffer =
                         name.equals("default")
                                 ? settings.writeBufferBytes()
@@ -134,52 +134,57 @@ final class Database implements AutoCloseable {
         } else if (found.length != Integer.BYTES || ByteBuffer.wrap(found).getInt() != FORMAT) {
             throw new IOException(
                     path
-                            + " is of format "
+                            + " has format "
                             + (found.length == Integer.BYTES
                                     ? ByteBuffer.wrap(found).getInt()
                                     : "unknown")
-                            + "; this version of storage-rocksdb understands "
+                            + ", but this version of storage-rocksdb understands "
                             + FORMAT
-                            + ": start the release that wrote it, or restore a backup of this one");
+                            + ": start the release that wrote it, or restore a backup made by this"
+                            + " release");
         }
     }
 
-    /** Whether a key among {@link #logs} is no log's. */
+    /** Returns true if a key in {@link #logs} is the format version's key rather than a log's. */
     static boolean isFormat(byte[] key) {
         return java.util.Arrays.equals(key, FORMAT_KEY);
     }
 
-    /** Batches. */
+    /** Returns the column family of batches. */
     ColumnFamilyHandle data() {
         return families.get(0);
     }
 
-    /** Which logs there are. */
+    /** Returns the column family that lists the logs and their bounds. */
     ColumnFamilyHandle logs() {
         return families.get(1);
     }
 
-    /** Sealed extents of logs. */
+    /** Returns the column family of the logs' sealed extents. */
     ColumnFamilyHandle extents() {
         return families.get(2);
     }
 
-    /** Keys of spaces. */
+    /** Returns the column family of key-value spaces. */
     ColumnFamilyHandle spaces() {
         return families.get(3);
     }
 
-    /** Applies a batch; the write-ahead log of it may still be in this process. */
+    /** Applies a write batch. Its write-ahead log entry may remain buffered in this process. */
     void write(WriteBatch batch) throws RocksDBException {
         rocks.write(plain, batch);
     }
 
-    /** Hands the write-ahead log to the operating system, and forces it if so asked. */
+    /**
+     * Flushes the write-ahead log to the operating system, and to disk if {@code force} is true.
+     */
     void flush(boolean force) throws RocksDBException {
         rocks.flushWal(force);
     }
 
-    /** Has a native object closed with the database, if its user does not come first. */
+    /**
+     * Registers a native object to be closed with the database, unless its user returns it first.
+     */
     <T extends AbstractNativeReference> T lend(T reference) {
         lent.add(reference);
         return reference;
@@ -191,24 +196,29 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** How often the write-ahead log was forced since this was opened. */
+    /** Returns how often the write-ahead log was forced since the database was opened. */
     long forces() {
         return statistics.getTickerCount(TickerType.WAL_FILE_SYNCED);
     }
 
-    /** Bytes that RocksDB wrote: write-ahead log, tables, and tables merged. */
+    /**
+     * Returns the bytes that RocksDB has written for the write-ahead log, flushes and compactions.
+     */
     long writtenBytes() {
         return statistics.getTickerCount(TickerType.WAL_FILE_BYTES)
                 + statistics.getTickerCount(TickerType.FLUSH_WRITE_BYTES)
                 + statistics.getTickerCount(TickerType.COMPACT_WRITE_BYTES);
     }
 
-    /** Memory of write buffers, cache and readers of tables. */
+    /**
+     * Returns the memory used by the write buffers and the block cache, which includes index and
+     * filter blocks.
+     */
     long memoryBytes() throws RocksDBException {
         return cache.getUsage() + rocks.getAggregatedLongProperty("rocksdb.size-all-mem-tables");
     }
 
-    /** Bytes of the tables on disk. */
+    /** Returns the size of the table files on disk in bytes. */
     long diskBytes() throws RocksDBException {
         return rocks.getAggregatedLongProperty("rocksdb.total-sst-files-size");
     }

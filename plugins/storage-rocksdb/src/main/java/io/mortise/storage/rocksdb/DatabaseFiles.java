@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Where the database lies, and the native library on its way into memory. */
+/** Locates the database directory and loads RocksDB's native library. */
 final class DatabaseFiles {
     private static final String DATABASE = "db";
     private static final String NATIVE = "native";
@@ -28,17 +28,17 @@ final class DatabaseFiles {
                         .orElseThrow(
                                 () ->
                                         new IOException(
-                                                "RocksDB writes files of its own and needs a"
-                                                        + " directory of the machine; here files"
-                                                        + " are simulated"));
+                                                "RocksDB writes its files directly and needs a real"
+                                                        + " directory, but this file layer is"
+                                                        + " simulated"));
     }
 
-    /** Whether a database was ever made. */
+    /** Returns true if a database exists. */
     boolean present() throws IOException {
         return files.exists(DATABASE + "/CURRENT");
     }
 
-    /** The database's directory, made if absent. */
+    /** Returns the database's directory, creating it if necessary. */
     String database() throws IOException {
         files.createDirectories(DATABASE);
         return directory.resolve(DATABASE).toString();
@@ -49,8 +49,8 @@ final class DatabaseFiles {
     }
 
     /**
-     * Loads the library, once in the life of the class loader. It is unpacked beside the database
-     * and its name is gone as soon as it is mapped, so that a killed broker leaves no copy behind.
+     * Loads the native library once per class loader. The library is unpacked next to the database
+     * and deleted as soon as it is mapped, so that a killed broker leaves no copy behind.
      */
     void loadLibrary() throws IOException {
         LOADING.lock();
@@ -64,8 +64,8 @@ final class DatabaseFiles {
             }
         } catch (RuntimeException | UnsatisfiedLinkError missing) {
             throw new IOException(
-                    "RocksDB's native library cannot be loaded (the bundle holds those for Linux"
-                            + " with glibc on x86_64 and aarch64): "
+                    "RocksDB's native library cannot be loaded (the bundle supports Linux with"
+                            + " glibc on x86_64 and aarch64): "
                             + missing.getMessage(),
                     missing);
         } finally {

@@ -4,7 +4,7 @@ package io.mortise.storage.rocksdb;
 
 import io.mortise.spi.plugin.Metrics;
 
-/** What the engine counts. */
+/** The engine's counters. */
 record EngineMetrics(
         Metrics.Counter appendedBytes, Metrics.Counter forces, Metrics.Counter corrupt) {
     static EngineMetrics of(Metrics metrics) {
@@ -13,9 +13,10 @@ record EngineMetrics(
                         "mortise_storage_rocksdb_appended_bytes_total",
                         "Bytes of batches appended"),
                 metrics.counter(
-                        "mortise_storage_rocksdb_forces_total", "Forces that rounds asked for"),
+                        "mortise_storage_rocksdb_forces_total",
+                        "Forces of the write-ahead log that write rounds requested"),
                 metrics.counter(
                         "mortise_storage_rocksdb_corrupt_total",
-                        "Reads refused because bytes fail their check"));
+                        "Reads that failed because the data is damaged"));
     }
 }

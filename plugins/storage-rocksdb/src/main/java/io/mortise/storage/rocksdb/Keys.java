@@ -10,16 +10,19 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** The bytes of keys: big-endian, so that they lie in the order of their numbers. */
+/** Encodes database keys. Numbers are big-endian, so that keys sort in numeric order. */
 final class Keys {
-    /** Bytes of a log's number and an offset. */
+    /** The size in bytes of a key that consists of a log number and an offset. */
     static final int SIZE = 2 * Long.BYTES;
 
     private static final int LOG_FIXED = 2 * Long.BYTES + 2 * Integer.BYTES;
 
     private Keys() {}
 
-    /** A batch goes by its last offset, so that seeking an offset finds the batch that holds it. */
+    /**
+     * Returns the key for an offset of a log. A batch is keyed by its last offset, so that seeking
+     * to an offset finds the batch that holds it.
+     */
     static byte[] of(long log, long offset) {
         return ByteBuffer.allocate(SIZE).putLong(log).putLong(offset).array();
     }

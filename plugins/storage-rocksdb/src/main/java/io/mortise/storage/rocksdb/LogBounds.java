@@ -5,12 +5,12 @@ package io.mortise.storage.rocksdb;
 import java.nio.ByteBuffer;
 
 /**
- * What is stored of a log beside its batches.
+ * The stored metadata of a log.
  *
- * @param number of the log among the keys
- * @param start first offset that can be read
- * @param base first offset of the first extent
- * @param end the log ends here or, if there are later batches, behind them
+ * @param number the number that identifies the log in keys
+ * @param start the first offset that can be read
+ * @param base the base offset of the first extent
+ * @param end the end offset, unless later batches exist, in which case the log ends after them
  */
 record LogBounds(long number, long start, long base, long end) {
     private static final int SIZE = 4 * Long.BYTES;

@@ -8,15 +8,20 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.locks.ReentrantLock;
 
-/** What the engine knows of a log, open or not; its fields are written under its lock. */
+/**
+ * The engine's state for a log, whether or not the log is open. Its fields are written under its
+ * lock.
+ */
 final class LogEntry {
     final LogId id;
     final ReentrantLock lock = new ReentrantLock();
 
-    /** As stored; null where there is no such log. */
+    /** The stored bounds, or null if the log does not exist. */
     volatile @Nullable LogBounds bounds;
 
-    /** Whether the log was deleted: who waited for it looks for a new entry. */
+    /**
+     * True if the log was deleted. A thread that waited for the lock must then look up a new entry.
+     */
     boolean gone;
 
     boolean open;

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The extents of a log, in memory: sealed ones, and the one that grows at the end, which is not
- * there while nothing was added to it. Changed before it is published only: a copy costs nothing.
+ * The in-memory list of a log's extents: the sealed ones, followed by the active one unless it is
+ * empty. An instance is modified only before it is published; copying is cheap.
  */
 final class LogExtents {
     private List<LogExtent> sealed;
@@ -20,9 +20,9 @@ final class LogExtents {
     private long maxTimestampMillis = -1;
 
     /**
-     * Nothing grows yet.
+     * Creates a list with an empty active extent.
      *
-     * @param offset where it begins if nothing is sealed
+     * @param offset the base offset of the active extent if there are no sealed extents
      */
     LogExtents(long offset, List<LogExtent> sealed) {
         this.sealed = List.copyOf(sealed);
@@ -39,24 +39,27 @@ final class LogExtents {
         return copy;
     }
 
-    /** Whether so much more would make the growing one greater than it should be. */
+    /**
+     * Returns true if adding {@code length} bytes would make a non-empty active extent exceed
+     * {@code extentBytes}.
+     */
     boolean full(int length, int extentBytes) {
         return bytes > 0 && bytes + length > extentBytes;
     }
 
-    /** Adds a batch that ends where the log ends then. */
+    /** Adds a batch to the active extent, which then ends at {@code newEnd}. */
     void add(int length, long newEnd, long timestampMillis) {
         bytes += length;
         end = newEnd;
         maxTimestampMillis = Math.max(maxTimestampMillis, timestampMillis);
     }
 
-    /** The log goes on behind a gap. */
+    /** Sets the end offset, which may leave a gap after the last batch. */
     void end(long offset) {
         end = offset;
     }
 
-    /** Ends the growing one; gives it. */
+    /** Seals the active extent and returns it. */
     LogExtent seal() {
         var done = new LogExtent(base, end, bytes, maxTimestampMillis);
         var more = new ArrayList<>(sealed);
@@ -68,7 +71,10 @@ final class LogExtents {
         return done;
     }
 
-    /** Forgets those that end at or before an offset, all if that is where the log ends. */
+    /**
+     * Removes the extents that end at or before {@code offset}. Removes all of them if it is the
+     * log's end offset.
+     */
     void dropBelow(long offset) {
         sealed = sealed.stream().filter(extent -> extent.endOffset() > offset).toList();
         if (offset >= end) {
@@ -78,7 +84,10 @@ final class LogExtents {
         }
     }
 
-    /** Forgets those that end past an offset; the growing one begins where the last one ends. */
+    /**
+     * Removes the extents that end after {@code offset}, and starts an empty active extent after
+     * the remaining ones.
+     */
     void cut(long offset) {
         for (LogExtent extent : sealed) {
             if (extent.endOffset() > offset) {
@@ -92,14 +101,17 @@ final class LogExtents {
         maxTimestampMillis = -1;
     }
 
-    /** Sealed extents that hold offsets of a range. */
+    /** Returns the sealed extents that overlap a range. */
     List<LogExtent> within(long from, long to) {
         return sealed.stream()
                 .filter(extent -> extent.endOffset() > from && extent.baseOffset() < to)
                 .toList();
     }
 
-    /** Puts others in the place of sealed ones; false if those are there no more. */
+    /**
+     * Replaces the sealed extents {@code old} with {@code fresh}. Returns false if the old ones are
+     * no longer present.
+     */
     boolean swap(List<LogExtent> old, List<LogExtent> fresh) {
         int at = sealed.indexOf(old.getFirst());
         boolean same =
@@ -115,17 +127,17 @@ final class LogExtents {
         return same;
     }
 
-    /** First offset of the first one. */
+    /** Returns the base offset of the first extent. */
     long firstBase() {
         return sealed.isEmpty() ? base : sealed.getFirst().baseOffset();
     }
 
-    /** First offset of the growing one. */
+    /** Returns the base offset of the active extent. */
     long growingBase() {
         return base;
     }
 
-    /** Whether the growing one reaches below an offset. */
+    /** Returns true if the active extent is not empty and starts below {@code offset}. */
     boolean growsBelow(long offset) {
         return base < end && base < offset;
     }

@@ -7,14 +7,16 @@ import io.mortise.spi.storage.LogSlice;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Batches copied out of the database: nothing that happens there changes them. */
+/**
+ * A range of batches that was copied out of the database, and is unaffected by later changes to it.
+ */
 record MemorySlice(long baseOffset, long nextOffset, List<Part> parts, int sizeInBytes)
         implements LogSlice {
     static MemorySlice empty(long offset, long nextOffset) {
         return new MemorySlice(offset, nextOffset, List.of(), 0);
     }
 
-    /** Joins batches, at least one. */
+    /** Concatenates one or more batches into a slice. */
     static MemorySlice of(long baseOffset, long nextOffset, List<byte[]> batches, int bytes) {
         byte[] all = batches.getFirst();
         if (batches.size() > 1) {
@@ -29,7 +31,7 @@ record MemorySlice(long baseOffset, long nextOffset, List<Part> parts, int sizeI
         return new MemorySlice(baseOffset, nextOffset, List.of(new Memory(whole)), bytes);
     }
 
-    /** Nothing is held. */
+    /** Does nothing, because the slice holds no resources. */
     @Override
     public void close() {}
 }

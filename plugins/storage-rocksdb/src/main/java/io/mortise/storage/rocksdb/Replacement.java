@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The extents that take the place of others when batches of theirs are replaced: what lay before
- * the range, the new batches, what lay behind it. One thread.
+ * Computes the extents that result from replacing a range of batches. They cover the old batches
+ * before the range, the new batches, and the old batches after the range. Not thread-safe.
  */
 final class Replacement {
     private final String log;
@@ -33,7 +33,10 @@ final class Replacement {
         this.to = to;
     }
 
-    /** Walks the old batches up to {@code end}, with the new ones in place of the range. */
+    /**
+     * Computes the extents from the old batches up to {@code end}, with the new batches in place of
+     * the replaced range.
+     */
     void measure(BatchWalk old, List<ByteBuffer> batches, long end) throws RocksDBException {
         boolean replaced = false;
         for (; old.isValid() && old.lastOffset() < end; old.next()) {
@@ -48,11 +51,11 @@ final class Replacement {
                 throw new IllegalArgumentException(
                         "log "
                                 + log
-                                + ": "
+                                + ": offset "
                                 + from
                                 + " or "
                                 + to
-                                + " is no boundary between batches");
+                                + " is not at a batch boundary");
             }
         }
         if (!replaced) {

@@ -32,18 +32,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * All logs and spaces in one RocksDB, which is opened when the first of them is, or at the start
- * where there is one. Whoever uses the database holds the read side of one lock; opening and
- * closing take the write side.
+ * A storage engine that keeps all logs and key-value spaces in one RocksDB database. The database
+ * is opened at startup if it exists, and otherwise when the first log or space is opened.
+ * Operations hold the read side of one lock; opening and closing the database take the write side.
  *
- * <p>After a failure of the database nothing is served until a log is opened anew, which closes the
- * database and opens it again: what it then holds is what counts.
+ * <p>After a database failure, all operations fail until a log is reopened. That closes and reopens
+ * the database, whose recovered content is then authoritative.
  */
 final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
-    /** What to do where RocksDB meets bytes that fail their check. */
+    /** The advice to the operator when RocksDB finds damaged data. */
     static final String REMEDY =
-            "what else it holds is served; restore the log from a backup or another copy, and check"
-                    + " the disk";
+            "other data in the database is still served; restore the log from a backup or another"
+                    + " copy, and check the disk";
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);
     private static final long LOOK_NANOS = 200_000_000L;
@@ -99,7 +99,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         long of(Database database) throws RocksDBException;
     }
 
-    /** A value of the database, 0 while there is none. */
+    /** Returns a statistic of the database, or 0 if the database is not available. */
     private double sample(Sample sample) {
         if (!life.readLock().tryLock()) {
             return 0;
@@ -114,14 +114,14 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         }
     }
 
-    /** Opens the database if there is one. */
+    /** Opens the database if it exists. */
     void openIfPresent() throws IOException {
         if (files.present()) {
             openDatabase();
         }
     }
 
-    /** Opens the database if it is not, or anew if it failed. */
+    /** Opens the database if it is not open, or reopens it after a failure. */
     private void openDatabase() throws IOException {
         life.writeLock().lock();
         try {
@@ -140,10 +140,10 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         } catch (RocksDBException failed) {
             closeDatabase();
             throw new IOException(
-                    "RocksDB in 'db' does not open: "
+                    "RocksDB in 'db' cannot be opened: "
                             + failed.getMessage()
-                            + "; no log of this engine is served; check the disk, or restore its"
-                            + " directory from a backup",
+                            + "; all logs of this engine are unavailable; check the disk, or"
+                            + " restore the engine's directory from a backup",
                     failed);
         } finally {
             life.writeLock().unlock();
@@ -174,19 +174,19 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
 
     private void requireOpen() {
         if (closed) {
-            throw new IllegalStateException("the engine rocksdb is closed");
+            throw new IllegalStateException("the storage engine rocksdb is closed");
         }
     }
 
-    // What logs and spaces use.
+    // Methods for logs and spaces.
 
     /**
-     * The database, which stays open until {@link #leave}.
+     * Returns the database, and keeps it open until {@link #leave} is called.
      *
-     * @param since the generation that the user was opened in
-     * @throws IOException the database failed since then
+     * @param since the database generation in which the log or space was opened
+     * @throws IOException if the database has failed since then
      */
-    @SuppressWarnings("LockNotBeforeTry") // who enters leaves
+    @SuppressWarnings("LockNotBeforeTry") // unlocked by leave()
     Database enter(int since, String user) throws IOException {
         life.readLock().lock();
         Database open = database;
@@ -198,19 +198,19 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         requireOpen();
         throw new IOException(
                 user
-                        + " is refused until it is opened anew, which a broker does by itself:"
-                        + " RocksDB in 'db' failed"
+                        + " is unavailable until it is reopened, which the broker does"
+                        + " automatically: RocksDB in 'db' failed"
                         + (failed == null ? "" : ": " + failed.getMessage()),
                 failed);
     }
 
-    /** Ends what {@link #enter} began. */
+    /** Releases the lock that {@link #enter} took. */
     void leave() {
         life.readLock().unlock();
     }
 
-    /** As {@link #enter}, for those that open something: also opens the database. */
-    @SuppressWarnings("LockNotBeforeTry") // who enters leaves
+    /** Like {@link #enter}, but first opens or reopens the database if necessary. */
+    @SuppressWarnings("LockNotBeforeTry") // unlocked by leave()
     private Database enterAnew() throws IOException {
         while (true) {
             life.readLock().lock();
@@ -223,7 +223,10 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         }
     }
 
-    /** The generation of whoever is within {@link #enter}. */
+    /**
+     * Returns the database generation, which increases at each opening. Call it between {@link
+     * #enter} and {@link #leave}.
+     */
     int generation() {
         return generation;
     }
@@ -232,7 +235,10 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         return metrics;
     }
 
-    /** Notes that the database failed; gives what to throw. */
+    /**
+     * Returns the exception to throw for a RocksDB error, and marks the database as failed unless
+     * the error is data corruption.
+     */
     IOException failed(String what, RocksDBException cause) {
         if (corrupt(cause)) {
             return new CorruptLogException(
@@ -246,17 +252,23 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
                         what
                                 + ": RocksDB in 'db' failed: "
                                 + message(cause)
-                                + "; what was acknowledged is kept, and its logs are opened anew;"
-                                + " if it fails again, check the disk",
+                                + "; acknowledged records are kept, and the engine's logs will be"
+                                + " reopened; if it fails again, check the disk",
                         cause);
         if (failure == null) {
             failure = problem;
-            LOG.error("Storage engine rocksdb failed; its logs are opened anew", problem);
+            LOG.error(
+                    "Storage engine rocksdb failed; its logs are unavailable until the broker has"
+                            + " reopened them",
+                    problem);
         }
         return problem;
     }
 
-    /** Whether a table or its log holds bytes that fail their check; nothing else is spoilt. */
+    /**
+     * Returns true if the error reports damaged bytes in a table or the write-ahead log. Other data
+     * is not affected.
+     */
     static boolean corrupt(RocksDBException cause) {
         Status status = cause.getStatus();
         return status != null && status.getCode() == Status.Code.Corruption;
@@ -268,7 +280,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         return full ? "No space left on device" : String.valueOf(cause.getMessage());
     }
 
-    /** Applies a change that is to be durable, as its log's level asks, when this returns. */
+    /** Makes the changes written so far as durable as {@code level} requires. */
     void settle(Database open, Durability level, String what) throws IOException {
         try {
             open.flush(level == Durability.DISK);
@@ -283,8 +295,8 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
     }
 
     /**
-     * A log of this level is about to be appended to. The first one of a round finds out, once in a
-     * while, whether there is room: RocksDB itself stops for good where the disk is full.
+     * Called before each append. The first append of a round checks the free disk space, unless it
+     * was checked recently, because RocksDB stops permanently when the disk is full.
      */
     void beforeAppend(Durability level, String log, long offset) throws IOException {
         long now = clock.nanoTime();
@@ -301,7 +313,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
                                 + usable
                                 + " bytes are free, reserveBytes is "
                                 + settings.reserveBytes()
-                                + "; free space, and appends are taken again");
+                                + "; free space, and appends will be accepted again");
             }
             roomKnown = true;
             roomNanos = now;
@@ -323,9 +335,9 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
             throw new IllegalArgumentException(
                     "log "
                             + log
-                            + " asks for durability "
+                            + " requests durability "
                             + config.durability()
-                            + "; the engine rocksdb gives "
+                            + ", but the storage engine rocksdb supports only "
                             + LEVELS);
         }
     }
@@ -447,8 +459,8 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
             IOException failed = failure;
             if (failed != null || open == null) {
                 throw new IOException(
-                        "RocksDB in 'db' failed and is not open until a log is opened anew, which a"
-                                + " broker does by itself"
+                        "RocksDB in 'db' failed and is unavailable until a log is reopened, which"
+                                + " the broker does automatically"
                                 + (failed == null ? "" : ": " + failed.getMessage()),
                         failed);
             }
@@ -504,7 +516,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         return true;
     }
 
-    /** Waits for whoever reads just now; forces what was appended. */
+    /** Waits for running operations, forces all appended data and closes the database. */
     @Override
     public void close() throws IOException {
         life.writeLock().lock();
@@ -520,9 +532,9 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
             }
         } catch (RocksDBException cause) {
             throw new IOException(
-                    "RocksDB in 'db' did not close well: "
+                    "RocksDB in 'db' could not be closed cleanly: "
                             + message(cause)
-                            + "; what was acknowledged is kept; check the disk",
+                            + "; acknowledged records are kept; check the disk",
                     cause);
         } finally {
             closeDatabase();

@@ -22,9 +22,10 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * One log. Whoever changes it holds {@code shape} from beginning to end; {@code lock} covers what
- * readers must see as one: bounds and extents, and, where batches go away, that they go. A reader
- * takes an iterator, which sees one state of the database, under it and reads outside.
+ * A log stored in RocksDB. Every modification holds {@code shape} throughout. {@code lock} guards
+ * the changes that readers must see atomically: bounds, extents and the removal of batches. A
+ * reader creates an iterator, which is a snapshot of the database, under {@code lock}, and reads
+ * outside it.
  */
 final class RocksLog implements LogStorage {
     private final RocksEngine engine;
@@ -58,7 +59,7 @@ final class RocksLog implements LogStorage {
         this.endOffset = endOffset;
     }
 
-    /** Opens a log: reads its sealed extents and the headers of what lies behind them. */
+    /** Opens a log by reading its sealed extents and the headers of the batches after them. */
     static RocksLog load(
             RocksEngine engine,
             Database database,
@@ -135,15 +136,15 @@ final class RocksLog implements LogStorage {
             throw new IllegalArgumentException(
                     "log "
                             + name
-                            + " is led under epoch "
+                            + " has leader epoch "
                             + entry.leaderEpoch
-                            + ", append carries "
+                            + ", but the append has the older epoch "
                             + epoch);
         }
         Batches.checkAppend(name, endOffset, baseOffset, end, batches);
     }
 
-    /** Adds batches to the changes; gives the extents as they are then. */
+    /** Adds batches to {@code changes}, and returns the resulting extents. */
     private LogExtents put(Database database, WriteBatch changes, ByteBuffer batches)
             throws RocksDBException {
         LogExtents grown = extents.copy();
@@ -193,7 +194,8 @@ final class RocksLog implements LogStorage {
                 lock.unlock();
             }
             try (each) {
-                requireOpen(); // else it may have been deleted before the iterator was made
+                // The log may have been closed and deleted before the iterator was created.
+                requireOpen();
                 return collect(each, offset, Math.min(limit, end), maxBytes);
             }
         } catch (RocksDBException cause) {
@@ -208,9 +210,9 @@ final class RocksLog implements LogStorage {
             throw new OffsetOutOfRangeException(
                     "log "
                             + name
-                            + " was asked for offset "
+                            + ": offset "
                             + offset
-                            + ", it has "
+                            + " is outside the log's range of "
                             + startOffset
                             + " to "
                             + end);
@@ -227,7 +229,7 @@ final class RocksLog implements LogStorage {
             long last = ByteBuffer.wrap(each.key()).getLong(Long.BYTES);
             byte[] batch = each.value();
             if (!Batches.sound(batch, last)) {
-                throw corrupt(last, "it fails its CRC or is not the batch that belongs there");
+                throw corrupt(last, "the batch fails its CRC or does not match its key");
             }
             long first = ByteBuffer.wrap(batch).getLong(BatchHeader.BASE_OFFSET);
             if (first >= limit || (bytes > 0 && bytes + batch.length > maxBytes)) {
@@ -249,7 +251,7 @@ final class RocksLog implements LogStorage {
         return new CorruptLogException(
                 "log "
                         + name
-                        + ", RocksDB in 'db', batch that ends with offset "
+                        + ", RocksDB in 'db', batch that holds offset "
                         + lastOffset
                         + ": "
                         + why
@@ -260,7 +262,7 @@ final class RocksLog implements LogStorage {
                 -1);
     }
 
-    /** A read that fails spoils nothing but itself. */
+    /** Returns the exception for a failed read, which does not mark the database as failed. */
     private IOException unreadable(long offset, RocksDBException cause) {
         return RocksEngine.corrupt(cause)
                 ? corrupt(offset, cause.getMessage())
@@ -271,7 +273,7 @@ final class RocksLog implements LogStorage {
                                 + offset
                                 + ": "
                                 + RocksEngine.message(cause)
-                                + "; it may be tried again; check the disk",
+                                + "; the read can be retried; check the disk",
                         cause);
     }
 
@@ -296,7 +298,7 @@ final class RocksLog implements LogStorage {
         config = value;
     }
 
-    // Changing what is there.
+    // Truncating and advancing the start offset.
 
     @Override
     public void truncate(long offset) throws IOException {
@@ -323,14 +325,17 @@ final class RocksLog implements LogStorage {
         }
     }
 
-    /** Where the log ends when all batches that end at or past an offset are gone. */
+    /**
+     * Returns the log's end offset after removing all batches whose last offset is at or after
+     * {@code offset}.
+     */
     private long cutAt(Database database, long offset) throws RocksDBException {
         try (var walk = new BatchWalk(database, number, offset)) {
             return walk.isValid() ? Math.min(offset, walk.baseOffset()) : offset;
         }
     }
 
-    /** Adds what the growing extent holds up to an offset. */
+    /** Adds the stored batches below offset {@code cut} to the active extent of {@code left}. */
     private void measure(Database database, LogExtents left, long cut) throws RocksDBException {
         try (var walk = new BatchWalk(database, number, left.growingBase())) {
             for (; walk.isValid() && walk.lastOffset() < cut; walk.next()) {
@@ -340,7 +345,7 @@ final class RocksLog implements LogStorage {
         left.end(cut);
     }
 
-    /** Writes changes with the bounds that follow from them, then has readers see both. */
+    /** Writes the changes together with the resulting bounds, and publishes both to readers. */
     private void apply(
             Database database, WriteBatch changes, LogExtents shaped, long start, long end)
             throws RocksDBException, IOException {
@@ -404,7 +409,10 @@ final class RocksLog implements LogStorage {
         }
     }
 
-    /** The extents that the range lies in, none of which grows any more. */
+    /**
+     * Returns the extents that overlap the range, after sealing the active extent if it is one of
+     * them.
+     */
     private List<LogExtent> sealed(Database database, long from, long to) throws RocksDBException {
         shape.lock();
         try (var changes = new WriteBatch()) {
@@ -412,11 +420,11 @@ final class RocksLog implements LogStorage {
                 throw new IllegalArgumentException(
                         "log "
                                 + name
-                                + " has "
+                                + " holds offsets "
                                 + extents.firstBase()
                                 + " to "
                                 + endOffset
-                                + "; "
+                                + ", so offsets "
                                 + from
                                 + " to "
                                 + to
@@ -435,7 +443,10 @@ final class RocksLog implements LogStorage {
         }
     }
 
-    /** Measures aside; false if retention or truncation came in between. */
+    /**
+     * Computes the new extents outside the lock and applies the replacement. Returns false if
+     * retention or truncation changed the old extents in the meantime.
+     */
     private boolean swap(
             Database database, List<LogExtent> old, long from, long to, List<ByteBuffer> batches)
             throws RocksDBException, IOException {
@@ -473,7 +484,7 @@ final class RocksLog implements LogStorage {
         }
     }
 
-    /** What was appended stays. */
+    /** Closes the log. Its data stays in the database. */
     @Override
     public void close() {
         entry.lock.lock();

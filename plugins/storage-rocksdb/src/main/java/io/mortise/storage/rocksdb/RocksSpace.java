@@ -20,7 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
 
-/** Keys behind the space's name and its length, so that no space reaches into another. */
+/**
+ * A key-value space in RocksDB. Each key is prefixed with the length and the name of the space, so
+ * that spaces never overlap.
+ */
 final class RocksSpace implements KeyValueSpace {
     private static final Pattern NAME = Pattern.compile("[a-z0-9._-]{1,200}");
 
@@ -38,11 +41,14 @@ final class RocksSpace implements KeyValueSpace {
         this.generation = generation;
     }
 
-    /** What all keys of a space begin with. */
+    /** Returns the prefix of all keys of a space. */
     static byte[] prefix(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "'" + name + "' is no name of a space: 1 to 200 of a-z 0-9 . _ -");
+                    "'"
+                            + name
+                            + "' is not a valid space name: use 1 to 200 characters from a-z 0-9 ."
+                            + " _ -");
         }
         byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
         byte[] prefix = new byte[bytes.length + 1];
@@ -51,7 +57,7 @@ final class RocksSpace implements KeyValueSpace {
         return prefix;
     }
 
-    /** The first key past all that begin with a prefix, the last byte of which is not 0xff. */
+    /** Returns the first key after all keys with this prefix. The prefix must not end with 0xff. */
     static byte[] after(byte[] prefix) {
         byte[] after = prefix.clone();
         after[after.length - 1]++;
@@ -107,7 +113,8 @@ final class RocksSpace implements KeyValueSpace {
                 add(database, changes, change);
             }
             database.write(changes);
-            database.flush(false); // what a killed process leaves is the more to go on from
+            // Flush to the operating system, so that more state survives if the process is killed.
+            database.flush(false);
         } catch (RocksDBException cause) {
             throw failed(cause);
         } finally {
@@ -146,7 +153,7 @@ final class RocksSpace implements KeyValueSpace {
         engine.closed(this);
     }
 
-    /** Gives native objects back, unless the database went, and they with it. */
+    /** Closes a native object, unless it was already closed with the database. */
     private void giveBack(AbstractNativeReference reference) {
         try {
             Database database = engine.enter(generation, "space " + name);
@@ -156,13 +163,13 @@ final class RocksSpace implements KeyValueSpace {
                 engine.leave();
             }
         } catch (IOException | IllegalStateException gone) {
-            // closing a database closes what it lent
+            // Closing the database also closes the native objects that are registered with it.
         }
     }
 
     /**
-     * One state of the space. Its lock keeps a space that is closed from taking native objects away
-     * from who uses them.
+     * A snapshot of the space. Its lock prevents closing the space from freeing native objects that
+     * are in use.
      */
     private final class State implements Snapshot {
         private final org.rocksdb.Snapshot seen;
@@ -176,8 +183,8 @@ final class RocksSpace implements KeyValueSpace {
             options = database.lend(new ReadOptions().setSnapshot(seen));
         }
 
-        /** Nobody closes it until {@link #leave}. */
-        @SuppressWarnings("LockNotBeforeTry") // who enters leaves
+        /** Returns the database, and keeps this snapshot open until {@link #leave} is called. */
+        @SuppressWarnings("LockNotBeforeTry") // unlocked by leave()
         private Database enter() throws IOException {
             use.lock();
             boolean entered = false;
@@ -250,7 +257,7 @@ final class RocksSpace implements KeyValueSpace {
                     engine.leave();
                 }
             } catch (IOException | IllegalStateException gone) {
-                // it went with the database
+                // The snapshot is released with the database.
             }
         }
     }
@@ -304,7 +311,8 @@ final class RocksSpace implements KeyValueSpace {
             enter();
             if (!on) {
                 state.leave();
-                throw new IllegalStateException("a scan of space " + name + " is at no key");
+                throw new IllegalStateException(
+                        "a scan of space " + name + " is not positioned at a key");
             }
         }
 

@@ -8,14 +8,17 @@ import io.mortise.spi.storage.StorageEngineProvider;
 
 import java.io.IOException;
 
-/** Offers the engine {@code rocksdb}. */
+/** Provides the storage engine {@code rocksdb}. */
 public final class RocksStorageProvider implements StorageEngineProvider {
     @Override
     public String name() {
         return "rocksdb";
     }
 
-    /** Reads nothing and loads nothing native where the engine has never been used. */
+    /**
+     * Opens the engine. If it has never been used, this reads no data and does not load the native
+     * library.
+     */
     @Override
     public StorageEngine open(StorageContext context) throws IOException {
         var engine =

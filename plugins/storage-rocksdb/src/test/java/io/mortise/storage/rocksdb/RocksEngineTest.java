@@ -270,7 +270,7 @@ class RocksEngineTest {
             assertThat(engine.failed("force", cause)).hasMessageContaining("injected");
             assertThatThrownBy(() -> log.read(0, 1, 1))
                     .isInstanceOf(IOException.class)
-                    .hasMessageMatching("log default/.* opened anew, .*'db'.*check the disk");
+                    .hasMessageMatching("log default/.* reopened, .*'db'.*check the disk");
             assertThatThrownBy(() -> TestBatches.append(other, EPOCH, 1, 50, 2))
                     .isInstanceOf(IOException.class);
             assertThatThrownBy(engine::flush).isInstanceOf(IOException.class);

@@ -24,9 +24,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
- * What happens aside of the writer: copying from the commit log, packing, sealing, checkpoints,
- * release of commit files and packs. One task at a time, each of bounded work; one that has more to
- * do asks to run again.
+ * Runs the engine's maintenance off the writer thread: copying from the commit log, packing,
+ * sealing, checkpoints, and the release of commit files and packs. One task runs at a time and does
+ * a bounded amount of work; it reschedules itself if work remains.
  */
 final class Background {
     private static final Logger LOG = LoggerFactory.getLogger(Background.class);
@@ -72,7 +72,7 @@ final class Background {
                         this::periodically, TimeUnit.SECONDS.toNanos(settings.checkpointSeconds()));
     }
 
-    /** Returns when nothing runs and nothing will. */
+    /** Stops background work, and waits for a running task to finish. */
     void stop() {
         stopped = true;
         if (periodic != null) {
@@ -87,8 +87,8 @@ final class Background {
     }
 
     /**
-     * A log's round is over: it may have enough in the commit log to be copied, or extents to be
-     * sealed.
+     * Called when a log's round has ended. Schedules work if the log has enough data in the commit
+     * log to be copied, or has an extent to seal.
      */
     void roundEnded(SegmentLog log) {
         if (log.rolled || log.overlaidBytes >= settings.ownFileBytes()) {
@@ -98,8 +98,9 @@ final class Background {
     }
 
     /**
-     * A round is durable. So that a restart reads little, a checkpoint follows each commit file and
-     * each {@link #CHECKPOINT_BYTES} of own bytes. Writer thread.
+     * Called on the writer thread when a round is durable. To keep recovery short, schedules a
+     * checkpoint after each commit file and after each {@link #CHECKPOINT_BYTES} written to extent
+     * files.
      */
     void forced(CommitLog commit, long ownBytes) {
         sinceCheckpoint += ownBytes;
@@ -142,7 +143,7 @@ final class Background {
         }
     }
 
-    /** Some bounded work; returns whether there is more. */
+    /** Does a bounded amount of work, and returns true if more remains. */
     private boolean step() {
         int steps = 0;
         for (SegmentLog log : List.copyOf(wanting.values())) {
@@ -158,7 +159,8 @@ final class Background {
 
     private static void warn(SegmentLog log, String what, IOException failure) {
         LOG.warn(
-                "{} {}: {}; nothing is lost, and it is tried again; check the disk",
+                "Background work failed for {}: {}: {}. No data is lost and the work will be"
+                        + " retried; check the disk",
                 log.where(),
                 what,
                 failure.getMessage());
@@ -172,12 +174,15 @@ final class Background {
                             || copier.holdsBack(log);
             return (copies && copier.copyRun(log)) || sealed(log);
         } catch (IOException failure) {
-            warn(log, "cannot be copied or sealed now", failure);
+            warn(log, "cannot copy or seal an extent", failure);
             return false;
         }
     }
 
-    /** A checkpoint follows: a restart reads what lies behind the sealed extents it knows of. */
+    /**
+     * Seals one extent, if there is one, and requests a checkpoint, because recovery reads
+     * everything after the sealed extents that the checkpoint covers.
+     */
     private boolean sealed(SegmentLog log) throws IOException {
         if (!copier.sealOne(log)) {
             return false;
@@ -187,8 +192,8 @@ final class Background {
     }
 
     /**
-     * Empties the oldest commit file if the commit log is over its size; returns whether there is
-     * more to do.
+     * Moves the live data out of the oldest commit file if the commit log exceeds its size limit.
+     * Returns true if more work remains.
      */
     private boolean drain() {
         CommitFile oldest = engine.toDrain();
@@ -215,21 +220,24 @@ final class Background {
         return !left && checkpointed() && oldest != engine.toDrain();
     }
 
-    /** Moves to packs what small logs have in the files; false if it cannot be done now. */
+    /**
+     * Moves the data that small logs have in the matching files to packs. Returns false if that
+     * fails.
+     */
     private boolean packed(Predicate<FrameFile> files) {
         try {
             packer.pack(engine.allLogs(), files);
             return true;
         } catch (IOException failure) {
             LOG.warn(
-                    "No file in 'packs' can be written now: {}; nothing is lost, and it is tried"
-                            + " again; check the disk",
+                    "Cannot write a file in directory 'packs': {}. No data is lost and the write"
+                            + " will be retried; check the disk",
                     failure.getMessage());
             return false;
         }
     }
 
-    /** Rewrites packs that are mostly dead, or small and many. */
+    /** Rewrites packs that hold mostly dead data, and merges small packs if there are many. */
     private void repack() {
         Set<PackFile> old = packs.toRewrite();
         if (!old.isEmpty()) {
@@ -254,7 +262,7 @@ final class Background {
         try {
             engine.rest(log);
         } catch (IOException failure) {
-            warn(log, "cannot give back what it was given ahead", failure);
+            warn(log, "cannot release the preallocated space of an idle file", failure);
         }
     }
 
@@ -262,21 +270,24 @@ final class Background {
         try {
             copier.forceDirty(log);
             while (copier.sealOne(log)) {
-                // all that can be
+                // Seal every extent that is ready.
             }
         } catch (IOException failure) {
-            warn(log, "cannot be forced or sealed now", failure);
+            warn(log, "cannot force or seal an extent", failure);
         }
     }
 
-    /** Packs hold only what has no file of its own. */
+    /**
+     * Copies packed data into extents that have a file, because packs may hold only data of extents
+     * without one.
+     */
     private void unmix(SegmentLog log) {
         try {
             while (LogCopier.isMixed(log) && copier.copyRun(log)) {
-                // a run at a time
+                // Copy one run at a time.
             }
         } catch (IOException failure) {
-            warn(log, "cannot be copied now", failure);
+            warn(log, "cannot copy packed data to an extent file", failure);
         }
     }
 
@@ -287,21 +298,22 @@ final class Background {
             return true;
         } catch (IOException failure) {
             LOG.warn(
-                    "File 'checkpoint' cannot be written now: {}; nothing is lost, but no file of"
-                            + " the commit log is let go until it can; it is tried again; check the"
-                            + " disk",
+                    "Cannot write file 'checkpoint': {}. No data is lost, but commit log files are"
+                            + " not released until a retry succeeds; check the disk",
                     failure.getMessage());
             return false;
         }
     }
 
-    /** The last work, after {@link #stop}. */
+    /** Forces and seals extents, and writes the final checkpoint. Call it after {@link #stop}. */
     void finish() throws IOException {
         engine.allLogs().forEach(this::tidy);
         checkpoint();
     }
 
-    /** Notes durably where a restart has to look, and lets go of what it has not. */
+    /**
+     * Writes a checkpoint, then releases the commit files and packs that recovery no longer needs.
+     */
     private void checkpoint() throws IOException {
         engine.allLogs().forEach(this::unmix);
         Checkpoint checkpoint = engine.checkpoint();

@@ -7,11 +7,14 @@ import io.mortise.spi.record.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Checks of batches in heap buffers. */
+/** Validates record batches in memory. */
 final class Batches {
     private Batches() {}
 
-    /** Whether a whole batch lies here that begins at {@code offset} and ends by {@code end}. */
+    /**
+     * Returns true if index {@code at} holds a complete, well-formed batch with base offset {@code
+     * offset} whose records are below offset {@code end}.
+     */
     static boolean sane(ByteBuffer bytes, int at, long offset, long end) {
         int left = bytes.limit() - at;
         return left >= BatchHeader.SIZE
@@ -23,7 +26,7 @@ final class Batches {
                 && BatchHeader.lastOffset(bytes, at) < end;
     }
 
-    /** Whether the sane batch here passes its CRC. */
+    /** Returns true if the well-formed batch at index {@code at} passes its CRC. */
     static boolean passes(ByteBuffer bytes, int at, CRC32C crc) {
         crc.reset();
         int size = BatchHeader.sizeInBytes(bytes, at) - BatchHeader.ATTRIBUTES;
@@ -31,7 +34,10 @@ final class Batches {
         return (int) crc.getValue() == BatchHeader.crc(bytes, at);
     }
 
-    /** Where the next good batch begins with a base offset between the two; -1 if there is none. */
+    /**
+     * Returns the index of the next valid batch whose base offset is strictly between {@code above}
+     * and {@code below}, or -1 if there is none.
+     */
     static int find(ByteBuffer bytes, int from, long above, long below, CRC32C crc) {
         for (int at = from; bytes.limit() - at >= BatchHeader.SIZE; at++) {
             long base = BatchHeader.baseOffset(bytes, at);
@@ -46,7 +52,8 @@ final class Batches {
     }
 
     /**
-     * Whether good batches from {@code base} to {@code end} fill the buffer from {@code from} on.
+     * Returns true if the buffer from index {@code from} on holds exactly the offsets from {@code
+     * base} to {@code end}, in valid batches.
      */
     static boolean good(ByteBuffer bytes, int from, long base, long end, CRC32C crc) {
         long next = base;

@@ -7,11 +7,11 @@ import io.mortise.spi.storage.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Copies of slices. */
+/** Copies log slices into heap buffers. */
 final class Bytes {
     private Bytes() {}
 
-    /** All bytes of a slice, on the heap. */
+    /** Returns a heap copy of all bytes of a slice. */
     static ByteBuffer of(LogSlice slice) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
         for (LogSlice.Part part : slice.parts()) {

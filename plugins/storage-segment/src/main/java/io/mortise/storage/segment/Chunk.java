@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * Batches of one log and one extent that wait for the end of their round, with room before them for
- * the header of a commit frame, so that they are copied once. Filled by the writer under the log's
- * lock; until then readers look into it.
+ * A buffer for batches of one extent that wait to be written at the end of their round. It leaves
+ * room for a frame header before the batches, so that they are copied only once. The writer fills
+ * it under the log's lock, and readers read from it until it is written.
  */
 final class Chunk {
     final ByteBuffer buffer;
@@ -51,7 +51,7 @@ final class Chunk {
         end = newEnd;
     }
 
-    /** The batches alone, as the buffer's remaining bytes. */
+    /** Returns the buffer, with position and limit set to the batches without the frame header. */
     ByteBuffer payload() {
         return buffer.limit(Frame.SIZE + length).position(Frame.SIZE);
     }

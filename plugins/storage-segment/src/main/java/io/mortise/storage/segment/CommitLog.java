@@ -19,11 +19,13 @@ import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 
 /**
- * The files that small DISK rounds of all logs share. The last one grows; after a failed write or
- * force it is given up where it was last forced. The next one is made ahead by {@link
- * Preallocation}, of one that is no longer needed where there is one, so that a round finds its
- * room written and forced; where none is ready the file grows, or one is made, in small steps.
- * Guarded by the engine's round lock.
+ * The sequence of files that small DISK rounds of all logs share. Frames are appended to the last
+ * file, the active one. After a failed write or force, that file is abandoned at its last forced
+ * position.
+ *
+ * <p>{@link Preallocation} prepares the next file, recycling an old one if possible, so that a
+ * round writes to space that is already allocated and forced. If no file is ready, the active file
+ * grows, or a new one is created, in small steps. Guarded by the engine's round lock.
  */
 final class CommitLog {
     private static final long FIRST_ALLOCATION = 256 << 10;
@@ -31,7 +33,7 @@ final class CommitLog {
     private static final int GREATEST_SPARE_COUNT = 2;
     private static final long GREATEST_STEP = 1 << 20;
 
-    /** What the first frame of a file takes at most. */
+    /** The maximum size of a file's first frame. */
     private static final int BEGIN_ROOM = 4 << 10;
 
     private final FileLayer files;
@@ -42,12 +44,14 @@ final class CommitLog {
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(16);
     private final ArrayDeque<CommitFile> old = new ArrayDeque<>();
 
-    /** No longer needed; still there under their names, which a restart passes over. */
+    /**
+     * Released files that are kept for recycling. They keep their old names, which recovery skips.
+     */
     private final ArrayDeque<CommitFile> spare = new ArrayDeque<>();
 
     private @Nullable CommitFile current;
 
-    /** Of the file that grows, until it is written with the first frames. */
+    /** The first frame of the active file, until it is written together with the next frames. */
     private @Nullable ByteBuffer begin;
 
     private @Nullable CommitFile ready;
@@ -56,19 +60,22 @@ final class CommitLog {
     private long oldBytes;
     private long nextNumber = 1;
 
-    /** Files with smaller numbers must not be written to any more. */
+    /** The lowest file number that may still become the active file. */
     private long leastNext = 1;
 
     private long end;
     private long forcedEnd;
 
-    /** What the last force made durable. */
+    /** The number of bytes that the last force made durable. */
     private long roundBytes;
 
     private long allocated;
     private boolean failed;
 
-    /** After one could not be made none is asked for before so much is written. */
+    /**
+     * After preparing the next file has failed, the position that the active file must reach before
+     * the next attempt.
+     */
     private long notBefore;
 
     private volatile boolean nextWanted;
@@ -80,7 +87,7 @@ final class CommitLog {
         this.metrics = metrics;
     }
 
-    /** Takes over a file found at start, after those with smaller numbers. */
+    /** Adds a file that was found at startup. Files must be added in the order of their numbers. */
     void adopt(CommitFile file, long validEnd) {
         file.end = validEnd;
         old.add(file);
@@ -88,12 +95,12 @@ final class CommitLog {
         skipTo(file.number() + 1);
     }
 
-    /** Numbers below this one were given. */
+    /** Ensures that new files have a number of at least {@code number}. */
     void skipTo(long number) {
         nextNumber = Math.max(nextNumber, number);
     }
 
-    /** Writes one frame for each chunk and notes in the chunk where it lies. */
+    /** Writes one frame for each chunk, and records the frame's location in the chunk. */
     void write(List<Chunk> chunks) throws IOException {
         long bytes = 0;
         for (Chunk chunk : chunks) {
@@ -141,13 +148,13 @@ final class CommitLog {
         nextWanted = ready == null && !making && end > allocated / 2 && end >= notBefore;
     }
 
-    /** Writes one frame that is no data, and forces. */
+    /** Writes a control frame and forces the file. */
     void control(byte type, long log, long base, ByteBuffer payload) throws IOException {
         write(type, log, base, payload);
         force();
     }
 
-    /** Writes one frame that is no data. */
+    /** Writes a control frame without forcing the file. */
     void write(byte type, long log, long base, ByteBuffer payload) throws IOException {
         try {
             ByteBuffer frame = ByteBuffer.allocate(Frame.SIZE + payload.remaining());
@@ -179,12 +186,15 @@ final class CommitLog {
         }
     }
 
-    /** Whether copying lags so far behind that small rounds must go to own files too. */
+    /**
+     * Returns true if copying lags so far behind that small rounds must also be written to extent
+     * files.
+     */
     boolean overfull() {
         return bytes() > settings.commitLogBytes() * 4;
     }
 
-    /** Whether its oldest file should be copied out. */
+    /** Returns true if the live data of the oldest file should be copied out. */
     boolean full() {
         return !old.isEmpty()
                 && (bytes() > settings.commitLogBytes() || old.size() > GREATEST_COUNT);
@@ -194,14 +204,14 @@ final class CommitLog {
         return oldBytes + (current == null ? 0 : end);
     }
 
-    /** The file that would be released next, if it is not the one that grows. */
+    /** Returns the file that would be released next, or null if there is only the active file. */
     @Nullable CommitFile oldest() {
         return old.peek();
     }
 
     /**
-     * The first file that some log still needs; the one that grows, or would be next, if none does.
-     * From here on none before it is written to.
+     * Returns the number of the first file that a log still references or, if there is none, of the
+     * active or next file. No file with a lower number is written after this call.
      */
     long firstNeeded() {
         long first =
@@ -216,19 +226,19 @@ final class CommitLog {
         return first;
     }
 
-    /** The number of the file that grows, 0 if there is none. */
+    /** Returns the number of the active file, or 0 if there is none. */
     long currentNumber() {
         return current == null ? 0 : current.number();
     }
 
-    /** Up to where the file that grows is durable. */
+    /** Returns the position up to which the active file is durable. */
     long forcedEnd() {
         return current == null ? 0 : forcedEnd;
     }
 
     /**
-     * Lets go of the files before {@code first}: a checkpoint that does not need them is durable.
-     * Some are kept to be used again; the caller deletes the others.
+     * Releases the files before {@code first}, once a checkpoint that does not need them is
+     * durable. Keeps some for recycling, and returns the others for the caller to delete.
      */
     List<CommitFile> release(long first) {
         var gone = new ArrayList<CommitFile>();
@@ -246,15 +256,21 @@ final class CommitLog {
         return gone;
     }
 
-    /** Whether the next file should be made now. Any thread. */
+    /** Returns true if the next file should be prepared now. May be called from any thread. */
     boolean nextWanted() {
         return nextWanted;
     }
 
-    /** What the next file is to be: of this one, or if there is none a new one. */
+    /**
+     * A request to prepare the next file by recycling {@code of}, or by creating one if {@code of}
+     * is null.
+     */
     record Order(long number, long salt, long bytes, @Nullable CommitFile of) {}
 
-    /** Has the caller make the next file and {@link #offer} it; null if none is wanted. */
+    /**
+     * Returns a request for the next file, or null if none is needed. The caller prepares the file
+     * and passes it to {@link #offer}.
+     */
     @Nullable Order order() {
         if (!nextWanted) {
             return null;
@@ -267,7 +283,10 @@ final class CommitLog {
         return new Order(number, salt(number), bytes, spare.poll());
     }
 
-    /** Takes what was ordered, null if it could not be made; returns what was of no use. */
+    /**
+     * Accepts the prepared file, or null if it could not be prepared. Returns the file if it can no
+     * longer be used, and otherwise null.
+     */
     @Nullable CommitFile offer(@Nullable CommitFile made, long bytes) {
         making = false;
         if (made == null) {
@@ -281,7 +300,10 @@ final class CommitLog {
         return null;
     }
 
-    /** All files that hold nothing; the caller deletes them. Nothing is written after this. */
+    /**
+     * Removes and returns the spare and prepared files, which the caller deletes. Nothing may be
+     * written after this call.
+     */
     List<CommitFile> unused() {
         var unused = new ArrayList<>(spare);
         spare.clear();
@@ -314,14 +336,18 @@ final class CommitLog {
         return file;
     }
 
-    /** Of no other file, whatever the source of randomness gave in a former life. */
+    /**
+     * Returns a salt that differs from those of all other files, even if the random generator
+     * repeats the values of an earlier run.
+     */
     private long salt(long number) {
         return random.nextLong() ^ (number * 0x9E3779B97F4A7C15L);
     }
 
     /**
-     * Whether a round that begins now would end in the next file if it is as large as the last:
-     * then it begins there, because where it goes on from one to the other both must be forced.
+     * Returns true if a round is about to start and would not fit into the active file if it were
+     * as large as the previous round. It then starts in the next file, because a round that spans
+     * two files must force both.
      */
     private boolean endsWithin() {
         return end == forcedEnd && begin == null && end + roundBytes > allocated;
@@ -356,8 +382,8 @@ final class CommitLog {
     }
 
     /**
-     * What the next file says of this one's end is durable with that file: so the bytes must be
-     * durable before.
+     * Retires the active file. Its frames are forced first, because the next file records this
+     * file's end, and the bytes must be durable before that record is.
      */
     private void finish(CommitFile file) throws IOException {
         if (!failed && end > forcedEnd) {

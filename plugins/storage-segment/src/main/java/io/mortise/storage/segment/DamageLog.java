@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Remembers what was found damaged, and says each once. Any thread. */
+/** Records the damage that was found, and logs each damaged range once. Thread-safe. */
 final class DamageLog {
-    /** Of a range of a log. */
+    /** The advice to the operator for a damaged range of a log. */
     static final String REMEDY =
-            "its neighbours are served; restore the range from a backup or another copy, or move"
-                    + " the log's start past it, and check the disk";
+            "the data before and after the damage is still served; restore the range from a backup"
+                + " or another copy, or move the log's start offset past it, and check the disk";
 
     private static final Logger LOG = LoggerFactory.getLogger(DamageLog.class);
     private static final int MOST = 10_000;
@@ -38,13 +38,16 @@ final class DamageLog {
         ranges = metrics.damaged();
     }
 
-    /** A read was refused. */
+    /** Counts a read that failed on damaged bytes, and records the damage. */
     void refused(LogId log, DamagedBytes damaged) {
         refused.add(1);
         found(damaged.problem(log));
     }
 
-    /** Something is damaged. */
+    /**
+     * Records and logs a problem, unless it is already known or the limit of recorded problems is
+     * reached.
+     */
     void found(StorageProblem problem) {
         lock.lock();
         try {
@@ -59,13 +62,14 @@ final class DamageLog {
         LOG.error("{}; {}", problem.problem(), problem.remedy());
     }
 
-    /** Something is damaged that is written anew of what else is there. */
+    /** Records damage that the engine repairs from redundant information. */
     void mended(String path, String problem) {
-        String remedy = "nothing is lost, and it is written anew; check the disk";
+        String remedy =
+                "no data is lost, because the engine rewrites the damaged part; check the disk";
         found(new StorageProblem(null, path, -1, -1, problem, remedy));
     }
 
-    /** All that is known, of logs that are gone too. */
+    /** Returns all recorded problems, including those of deleted logs. */
     List<StorageProblem> all() {
         lock.lock();
         try {

@@ -10,8 +10,8 @@ import io.mortise.storage.segment.file.ExtentFile;
 import java.io.IOException;
 
 /**
- * Bytes of an extent that fail their check: from a batch's place to the next one where a read can
- * go on. Positions count as the extent's do.
+ * Signals a range of an extent that fails its integrity check. The range starts at a batch boundary
+ * and ends where reading can continue. Positions are relative to the extent.
  */
 final class DamagedBytes extends IOException {
     private static final long serialVersionUID = 1;
@@ -34,15 +34,15 @@ final class DamagedBytes extends IOException {
                         + log.name()
                         + ": "
                         + what
-                        + " fails its check in file '"
+                        + " fails its integrity check in file '"
                         + path
-                        + "' at "
+                        + "' at position "
                         + filePosition
                         + "; offsets "
                         + begin.offset()
                         + " to "
                         + (behind.offset() - 1)
-                        + " are refused");
+                        + " cannot be read");
         this.path = path;
         offset = begin.offset();
         nextOffset = behind.offset();
@@ -51,10 +51,10 @@ final class DamagedBytes extends IOException {
     }
 
     /**
-     * A range of batches.
+     * Creates the exception for a range of damaged batches.
      *
-     * @param path of the file that has the bytes
-     * @param filePosition in it
+     * @param path the file that holds the bytes
+     * @param filePosition the position of the bytes in that file
      */
     static DamagedBytes batches(
             SegmentLog log, String path, long filePosition, Place begin, Place behind) {
@@ -62,7 +62,10 @@ final class DamagedBytes extends IOException {
         return new DamagedBytes(log, what, path, filePosition, begin, behind);
     }
 
-    /** All of a sealed extent: nobody knows where its batches lie. */
+    /**
+     * Creates the exception for a sealed extent whose index is damaged. It covers the whole extent,
+     * because the positions of the batches are unknown.
+     */
     static DamagedBytes index(SegmentLog log, Extent extent) {
         return new DamagedBytes(
                 log,
@@ -89,13 +92,13 @@ final class DamagedBytes extends IOException {
         return nextPosition;
     }
 
-    /** As readers are told. */
+    /** Returns the exception that is thrown to readers. */
     CorruptLogException refusal() {
         return new CorruptLogException(
                 getMessage() + "; " + DamageLog.REMEDY, path, offset, nextOffset);
     }
 
-    /** As operators are told. */
+    /** Returns the problem that is reported to operators. */
     StorageProblem problem(LogId log) {
         String problem = String.valueOf(getMessage());
         return new StorageProblem(log, path, offset, nextOffset, problem, DamageLog.REMEDY);

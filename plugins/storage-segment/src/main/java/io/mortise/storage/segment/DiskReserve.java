@@ -8,9 +8,10 @@ import io.mortise.storage.segment.file.CommitFile;
 import java.io.IOException;
 
 /**
- * Keeps space free for what the engine must write to recover: truncations, copies and checkpoints.
- * The kernel stops the records of clients at the reserve. This class refuses all appends at a
- * quarter of it, so that the kernel's own state fits in between.
+ * Keeps disk space free for the writes that the engine needs to recover: truncations, copies and
+ * checkpoints. The kernel refuses client records when free space reaches the reserve. This class
+ * refuses all appends at a quarter of the reserve, which leaves the difference for the kernel's own
+ * state.
  */
 final class DiskReserve {
     private static final long GREATEST_CREDIT = 4 << 20;
@@ -20,7 +21,7 @@ final class DiskReserve {
     private final FileLayer files;
     private final long reserveBytes;
 
-    /** Bytes that may be appended before the disk is asked again. */
+    /** The number of bytes that may be appended before the free space is checked again. */
     private long credit;
 
     DiskReserve(FileLayer files, long reserveBytes) {
@@ -28,7 +29,7 @@ final class DiskReserve {
         this.reserveBytes = reserveBytes;
     }
 
-    /** Any thread. */
+    /** Returns the free space above the reserve in bytes. May be called from any thread. */
     long bytesAbove() throws IOException {
         return reserveBytes == 0 ? Long.MAX_VALUE : files.usableBytes() - reserveBytes;
     }
@@ -58,7 +59,7 @@ final class DiskReserve {
                             + usable
                             + " bytes left, reserveBytes is "
                             + reserveBytes
-                            + "; free space, and appends are taken again");
+                            + "; free space on the disk, and appends will be accepted again");
         }
         credit = Math.min(GREATEST_CREDIT, left / 4);
     }

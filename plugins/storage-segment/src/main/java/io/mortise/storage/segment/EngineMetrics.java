@@ -4,7 +4,9 @@ package io.mortise.storage.segment;
 
 import io.mortise.spi.plugin.Metrics;
 
-/** What the engine counts. Bytes written over bytes appended is its write amplification. */
+/**
+ * The engine's counters. Write amplification is the bytes written divided by the bytes appended.
+ */
 record EngineMetrics(
         Metrics.Counter appendedBytes,
         Metrics.Counter commitBytes,
@@ -23,16 +25,18 @@ record EngineMetrics(
                         "Bytes written to the commit log"),
                 metrics.counter(
                         "mortise_storage_segment_own_bytes_total",
-                        "Bytes written to logs' own files by rounds"),
+                        "Bytes written directly to extent files, bypassing the commit log"),
                 metrics.counter(
                         "mortise_storage_segment_copied_bytes_total",
-                        "Bytes copied from the commit log to logs' own files"),
-                metrics.counter("mortise_storage_segment_forces_total", "Forces of files"),
+                        "Bytes copied from the commit log to extent files and packs"),
+                metrics.counter(
+                        "mortise_storage_segment_forces_total",
+                        "Times that a file was forced to disk"),
                 metrics.counter(
                         "mortise_storage_segment_corrupt_total",
                         "Reads refused because bytes fail their CRC"),
                 metrics.counter(
                         "mortise_storage_segment_damaged_ranges_total",
-                        "Ranges of bytes found to be other than they were written"));
+                        "Damaged ranges of bytes that were found"));
     }
 }

@@ -32,21 +32,24 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Reads what a former life of the engine left: the checkpoint, the commit files from there on, then
- * each log's own files. Ends with nothing on the disk that could be met again and was not taken
- * over.
+ * Recovers the engine at startup. Reads the checkpoint, replays the commit files after it, and then
+ * scans each log's extent files. Data that is not recovered is deleted or invalidated, so that a
+ * later recovery cannot find it.
  */
 final class EngineRecovery implements CommitFile.Visitor {
     private static final String META = "meta";
 
-    /** What to do where what all logs share is damaged. */
+    /** The advice to the operator when a file that all logs share is damaged. */
     private static final String RESTORE =
             ": no log can be served without it; restore the engine's whole directory from a backup,"
                     + " and check the disk";
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    /** An own file may cost three forces, and a disk does many at once in the time of one. */
+    /**
+     * The maximum number of additional recovery threads. An extent file may need three forces, and
+     * a disk completes many concurrent forces in the time of one.
+     */
     private static final int MOST_THREADS = 16;
 
     private static final int LOGS_OF_A_THREAD = 16;
@@ -61,7 +64,7 @@ final class EngineRecovery implements CommitFile.Visitor {
     private final DamageLog damage;
     private long nextLogNumber;
 
-    /** Up to where the frames of the file that is read say that it was forced. */
+    /** The position up to which the current commit file was forced, according to its frames. */
     private long forcedEnd;
 
     EngineRecovery(
@@ -81,7 +84,7 @@ final class EngineRecovery implements CommitFile.Visitor {
         return packs;
     }
 
-    /** The logs, which are no longer known here. */
+    /** Returns the recovered logs and drops this object's references to them. */
     List<SegmentLog> takeLogs() {
         var taken = List.copyOf(logs);
         logs.clear();
@@ -111,10 +114,12 @@ final class EngineRecovery implements CommitFile.Visitor {
         Checkpoint checkpoint = Checkpoint.read(files, damage::mended);
         if (first) {
             requireFirstFile();
-            checkpoint.write(files); // from now on one that is gone is damage
+            // From now on, a missing checkpoint means damage.
+            checkpoint.write(files);
         }
         nextLogNumber = checkpoint.nextLogNumber();
-        files.forceDirectory(""); // before anything goes that only an older checkpoint needs
+        // Make the checkpoint durable before deleting files that only an older one needs.
+        files.forceDirectory("");
         packs.open(checkpoint);
         for (Checkpoint.Entry entry : checkpoint.entries()) {
             var seed = new LogSeed(entry.number(), entry.id(), entry.startOffset(), entry.cut());
@@ -125,23 +130,26 @@ final class EngineRecovery implements CommitFile.Visitor {
         recoverLogs();
     }
 
-    /** Files are released once a checkpoint is there: where the first one is gone, so is that. */
+    /**
+     * Detects a lost checkpoint. Commit files are released only after a checkpoint was written, so
+     * if the first commit file is missing, a checkpoint must have existed.
+     */
     private void requireFirstFile() throws IOException {
         boolean any =
                 !files.list(ExtentFile.DIRECTORY).isEmpty()
                         || !files.list(CommitFile.DIRECTORY).isEmpty();
         if (any && !files.exists(CommitFile.path(1))) {
             throw new CorruptLogException(
-                    "file 'checkpoint' and its copy are gone, though there are files that it is"
-                            + " needed for: without it nobody knows which logs there are; nothing"
-                            + " was changed; restore the engine's whole directory from a backup",
+                    "file 'checkpoint' and its copy are missing, although data files exist: the"
+                        + " list of logs is unknown without them, and no file was changed; restore"
+                        + " the engine's whole directory from a backup",
                     "checkpoint",
                     -1,
                     -1);
         }
     }
 
-    /** The file says the version only, so one that is damaged is written anew. */
+    /** Checks the meta file. It holds only the format version, so a damaged one is rewritten. */
     private void checkMeta() throws IOException {
         try (StorageFile meta = files.open(META, OpenMode.WRITE)) {
             if (FileType.unfinished(meta)) {
@@ -164,8 +172,8 @@ final class EngineRecovery implements CommitFile.Visitor {
 
     private void replay(Checkpoint checkpoint) throws IOException {
         List<CommitFile> found = commitFiles(checkpoint);
-        files.forceDirectory(
-                CommitFile.DIRECTORY); // a file may have been made and not named for good
+        // A file may have been created without its directory entry being forced.
+        files.forceDirectory(CommitFile.DIRECTORY);
         commit.skipTo(checkpoint.firstCommitFile());
         var ends = new HashMap<Long, Long>();
         found.forEach(file -> ends.putAll(file.earlierEnds()));
@@ -210,20 +218,26 @@ final class EngineRecovery implements CommitFile.Visitor {
             } else {
                 requireUnknown(checkpoint, number);
                 file.shared().release();
-                unneeded(checkpoint, number); // was made ahead and never used
+                unneeded(checkpoint, number); // preallocated and never used
             }
         }
         return found;
     }
 
-    /** The first file stays until there is a checkpoint: see {@link #requireFirstFile}. */
+    /**
+     * Deletes a commit file that is not needed. The first file is kept until there is a checkpoint;
+     * see {@link #requireFirstFile}.
+     */
     private void unneeded(Checkpoint checkpoint, long number) throws IOException {
         if (number > 1 || !checkpoint.equals(Checkpoint.EMPTY)) {
             files.delete(CommitFile.path(number));
         }
     }
 
-    /** A file without a header was never finished, unless the checkpoint says that it was. */
+    /**
+     * Fails if the checkpoint records durable frames in a commit file that has no header or first
+     * frame. Any other such file was never completed.
+     */
     private static void requireUnknown(Checkpoint checkpoint, long number)
             throws CorruptLogException {
         if (number == checkpoint.forcedCommitFile()
@@ -231,7 +245,7 @@ final class EngineRecovery implements CommitFile.Visitor {
             throw new CorruptLogException(
                     "the header of file '"
                             + CommitFile.path(number)
-                            + "' is gone, which was durable up to "
+                            + "' is missing, although the file was durable up to position "
                             + checkpoint.forcedCommitEnd());
         }
     }
@@ -251,7 +265,7 @@ final class EngineRecovery implements CommitFile.Visitor {
             case Frame.CREATE -> create(frame);
             case Frame.DELETE -> seeds.remove(number);
             case Frame.BEGIN -> {
-                // says what the file before it needs
+                // Records the ends of earlier files, which were read when the file was opened.
             }
             case Frame.DATA -> {
                 if (seed != null) {
@@ -276,13 +290,14 @@ final class EngineRecovery implements CommitFile.Visitor {
                                     + file.shared().file().path()
                                     + "' has a frame of unknown type "
                                     + Frame.type(frame)
-                                    + " at "
+                                    + " at position "
                                     + (position - Frame.SIZE));
         }
     }
 
     /**
-     * Where the header still passes, only the batches are damaged: readers find and refuse them.
+     * Records a damaged range. If the frame's header is still valid, only the batches are damaged:
+     * the frame stays in its log, and reads of those batches fail.
      */
     @Override
     public void lost(CommitFile file, long from, long to, @Nullable ByteBuffer header) {
@@ -302,7 +317,7 @@ final class EngineRecovery implements CommitFile.Visitor {
 
     private void report(LostFrames region, @Nullable LogId id, long base, long end) {
         String path = region.file().shared().file().path();
-        String whose = id == null ? "a log that they no longer name" : "log " + id;
+        String whose = id == null ? "an unknown log" : "log " + id;
         String problem =
                 "bytes "
                         + region.from()
@@ -310,9 +325,9 @@ final class EngineRecovery implements CommitFile.Visitor {
                         + region.to()
                         + " of file '"
                         + path
-                        + "', appends of "
+                        + "', which hold appends of "
                         + whose
-                        + ", are not those that were written";
+                        + ", are damaged";
         damage.found(new StorageProblem(id, path, base, end, problem, DamageLog.REMEDY));
     }
 
@@ -374,14 +389,15 @@ final class EngineRecovery implements CommitFile.Visitor {
         }
         files.forceDirectory(ExtentFile.DIRECTORY);
         for (SegmentLog log : cut) {
-            commit.write(Frame.START, log.number, log.startOffset, NOTHING); // the cut is done
+            // A start frame marks the truncation as complete.
+            commit.write(Frame.START, log.number, log.startOffset, NOTHING);
         }
         commit.force();
     }
 
     /**
-     * Tries once more with a log that could not be put together. What it does not take over is to
-     * be voided by the caller. Under the round lock.
+     * Retries the recovery of a log that could not be recovered. The caller must hold the round
+     * lock, and must invalidate the frames that are not recovered.
      */
     SegmentLog again(SegmentLog broken) throws IOException {
         var bases = new TreeSet<Long>();
@@ -411,7 +427,7 @@ final class EngineRecovery implements CommitFile.Visitor {
             if (name != null) {
                 extents.computeIfAbsent(name.log(), key -> new TreeSet<>()).add(name.baseOffset());
             } else {
-                files.delete(ExtentFile.DIRECTORY + "/" + file); // was being made
+                files.delete(ExtentFile.DIRECTORY + "/" + file); // an unfinished temporary file
             }
         }
         return extents;

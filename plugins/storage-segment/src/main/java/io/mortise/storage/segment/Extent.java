@@ -24,9 +24,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.CRC32C;
 
 /**
- * A range of a log. Every batch has its position from the moment it is appended, wherever its bytes
- * are yet: in a chunk, in the commit log (the overlay) or in the extent's own file, which is made
- * when the first byte is written to it. Guarded by the log's lock, but for what says otherwise.
+ * A contiguous range of a log. Each batch gets its position in the extent when it is appended,
+ * whether its bytes are in a chunk, in the commit log or a pack (the overlay), or in the extent's
+ * file. The file is created when the first byte is written to it. Guarded by the log's lock unless
+ * noted otherwise.
  */
 final class Extent {
     private static final long FIRST_ALLOCATION = 256 << 10;
@@ -38,26 +39,30 @@ final class Extent {
     final Overlay overlay = new Overlay();
 
     /**
-     * Blocks of {@link #index} whose batches passed their CRCs since the log was opened; new with
-     * each index that divides the extent differently.
+     * The blocks of {@link #index} whose batches have passed their CRCs since the log was opened.
+     * Replaced whenever a new index divides the extent differently.
      */
     BitSet verified = new BitSet();
 
-    /** Below this position the index has one entry only: recovery did not look there. */
+    /**
+     * The end of the coarse part: the range that recovery did not scan, and for which the index has
+     * only one entry.
+     */
     int coarseEnd;
 
     /** The offset at {@link #coarseEnd}. */
     long coarseEndOffset;
 
-    /** Where batches begin, as the marks said that recovery found; in no order. */
+    /** The batch boundaries from the marks that recovery found, in no particular order. */
     int[] marked = NOT_MARKED;
 
-    /** Zeros and copies are not written at the same time. */
+    /** Prevents preallocation and the copier from writing to the file at the same time. */
     final ReentrantLock fileLock = new ReentrantLock();
 
     /**
-     * Held by who forces the file aside of the writer, until it has noted a failure: the system
-     * tells a failed force once, perhaps not to the round that forces the same bytes.
+     * Held by a background thread while it forces the file and records a failure. The operating
+     * system reports a failed force only once, and possibly not to the round that forces the same
+     * bytes.
      */
     final ReentrantLock asideLock = new ReentrantLock();
 
@@ -65,38 +70,41 @@ final class Extent {
     int size;
     long maxTimestampMillis = -1;
 
-    /** Null until needed for a sealed extent. */
+    /** The block index. For a sealed extent, null until it is needed. */
     @Nullable SparseIndex index;
 
-    /** Salted CRCs of the blocks of a sealed extent, with its index. */
+    /** The salted CRCs of a sealed extent's blocks, loaded together with the index. */
     int @Nullable [] blockCrcs;
 
     @Nullable Seal seal;
 
-    /** Whether there may be a file of this name, finished or not. */
+    /** True if a file with this extent's name may exist, even an incomplete one. */
     boolean named;
 
-    /** Whether there is an own file with a header. */
+    /** True if the extent has a file with a header. */
     boolean hasFile;
 
     boolean nameForced;
 
-    /** Somebody wrote, or began to write, own bytes below this. */
+    /** The end of the bytes that were written, or are being written, to the file. */
     int touchedEnd;
 
-    /** Own bytes lie below this, those that the overlay covers set aside. */
+    /** The end of the bytes in the file, not counting ranges that the overlay covers. */
     int writtenEnd;
 
-    /** Own bytes below this are durable. */
+    /** The end of the bytes that are durable in the file. */
     int forcedEnd;
 
-    /** All bytes below this are durable, here or in the commit log. */
+    /** The end of the bytes that are durable, either in the file or in the commit log. */
     int settledEnd;
 
     private @Nullable SharedFile file;
     private volatile long allocated;
 
-    /** What was written to the own file and not forced; its mark is not written before a flush. */
+    /**
+     * The CRC of the span: the bytes that were written to the file and not yet forced. The span's
+     * mark is written at the next flush.
+     */
     private final CRC32C spanCrc = new CRC32C();
 
     private int spanDurable;
@@ -104,18 +112,18 @@ final class Extent {
     private int spanTo;
     private boolean unmarked;
 
-    /** Whether the file was wanted since {@link #rest} looked. */
+    /** True if the file was used since the last call of {@link #rest}. */
     private boolean used;
 
-    /** Whether the file was closed while it grew. */
+    /** True if the file was closed for being idle before it was sealed. */
     private boolean rested;
 
     long markSequence;
 
-    /** Of all batches, while this is not sealed. */
+    /** The leader epochs of all batches. Used until the extent is sealed. */
     EpochRuns epochs = EpochRuns.NONE;
 
-    /** Whether all of the log before this extent was durable when it was first written. */
+    /** True if the log before this extent was durable when the extent was first written. */
     boolean follows;
 
     Extent(long log, long baseOffset) {
@@ -124,7 +132,7 @@ final class Extent {
         index = new SparseIndex(2);
     }
 
-    /** A sealed extent found on disk. */
+    /** Creates the extent for a sealed file that was found on disk. */
     static Extent sealed(Name name, Seal seal) {
         var extent = new Extent(name.log(), name.baseOffset());
         extent.seal = seal;
@@ -137,7 +145,10 @@ final class Extent {
         return extent;
     }
 
-    /** All bytes below {@code end} are durable in the own file; its name may not be yet. */
+    /**
+     * Records that all bytes below {@code end} are durable in the file. The file's name may not be
+     * durable yet.
+     */
     void ownedUpTo(int end) {
         named = true;
         hasFile = true;
@@ -158,7 +169,7 @@ final class Extent {
         return forcedEnd < writtenEnd;
     }
 
-    /** Notes batches at the end: index, times, size. */
+    /** Updates the index, timestamp, epochs and size for batches that are appended. */
     void add(ByteBuffer batches, long end) {
         SparseIndex entries = requireIndex();
         int first = batches.position();
@@ -173,7 +184,7 @@ final class Extent {
         endOffset = end;
     }
 
-    /** Notes what the batches say that are about to lie at {@code position}. */
+    /** Records the leader epochs of batches that are about to be stored at {@code position}. */
     void noteEpochs(ByteBuffer batches, int position) {
         int first = batches.position();
         for (int at = first; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
@@ -181,7 +192,7 @@ final class Extent {
         }
     }
 
-    /** The index of an extent that is not sealed, or whose index was loaded. */
+    /** Returns the index. The extent must be unsealed, or its index must have been loaded. */
     SparseIndex requireIndex() {
         SparseIndex entries = index;
         if (entries == null) {
@@ -190,13 +201,13 @@ final class Extent {
         return entries;
     }
 
-    /** The own file if it is open. */
+    /** Returns the extent's file, or null if it is not open. */
     @Nullable SharedFile opened() {
         used = true;
         return file;
     }
 
-    /** The own file, made if there is none. */
+    /** Returns the extent's file, opening or creating it if necessary. */
     SharedFile open(FileLayer files) throws IOException {
         used = true;
         SharedFile opened = file;
@@ -226,7 +237,8 @@ final class Extent {
     }
 
     /**
-     * A file that rested was looked at before: what happened to its header since is met at start.
+     * Opens or creates the file. The header of a file that was closed for being idle is not checked
+     * again; the next startup detects any damage to it.
      */
     private @Nullable StorageFile openRaw(FileLayer files) throws IOException {
         if (!hasFile) {
@@ -235,12 +247,15 @@ final class Extent {
         return rested ? files.open(name.path(), OpenMode.WRITE) : ExtentFile.open(files, name);
     }
 
-    /** Whether the index does not say yet where the batch with that offset lies. */
+    /** Returns true if {@code offset} is in the part of the extent that is not indexed yet. */
     boolean isCoarseAt(long offset) {
         return coarseEnd > 0 && requireIndex().positions[requireIndex().floor(offset)] < coarseEnd;
     }
 
-    /** The last of {@link #marked} below {@code position}; 0 if there is none. */
+    /**
+     * Returns the greatest position in {@link #marked} below {@code position}, or 0 if there is
+     * none.
+     */
     int markedBefore(int position) {
         int last = 0;
         for (int each : marked) {
@@ -268,9 +283,9 @@ final class Extent {
     }
 
     /**
-     * Puts a finer index in place.
+     * Replaces the index with a finer one.
      *
-     * @param passed blocks of it that were checked while it was made
+     * @param passed the blocks that were verified while the new index was built
      */
     void reindex(SparseIndex finer, int @Nullable [] crcs, BitSet passed) {
         index = finer;
@@ -279,7 +294,10 @@ final class Extent {
         coarseEnd = 0;
     }
 
-    /** Notes own bytes; returns whether the extent was clean before. */
+    /**
+     * Records that the file was written up to {@code to}. Returns true if this made the extent
+     * dirty.
+     */
     boolean wrote(int to) {
         boolean clean = !dirty();
         writtenEnd = Math.max(writtenEnd, to);
@@ -287,16 +305,17 @@ final class Extent {
     }
 
     /**
-     * Whether bytes written at {@code position} cannot be told by the next mark, but by another.
+     * Returns true if a write at {@code position} would not continue the unforced span, and so
+     * needs a separate mark.
      */
     boolean spanBreaksAt(int position) {
         return spanTo > forcedEnd && position != spanTo;
     }
 
     /**
-     * Takes bytes that are being written into the next mark.
+     * Adds bytes that are being written to the span that the next mark covers.
      *
-     * @return whether they are the first since the last one
+     * @return true if they are the first bytes since the last mark
      */
     boolean span(ByteBuffer[] bytes, int position, int to) {
         boolean first = !unmarked;
@@ -313,12 +332,12 @@ final class Extent {
         return first;
     }
 
-    /** What marks told of is durable. */
+    /** Records that the span is durable. */
     void spanForced() {
         forced(spanTo);
     }
 
-    /** The mark for what was written since the last one; null if nothing was. */
+    /** Returns the mark for the bytes written since the last mark, or null if there are none. */
     @Nullable Mark pendingMark() {
         if (!unmarked) {
             return null;
@@ -329,19 +348,19 @@ final class Extent {
                 ++markSequence, follows, settledEnd, spanDurable, spanFrom, spanTo, crc, epochs);
     }
 
-    /** The mark for a run that was copied. */
+    /** Returns the mark for a run of batches that was copied into the file. */
     Mark mark(int from, int to, int crc) {
         return new Mark(++markSequence, follows, settledEnd, forcedEnd, from, to, crc, epochs);
     }
 
-    /** Notes that own bytes below {@code to} were forced. */
+    /** Records that the file was forced up to {@code to}. */
     void forced(int to) {
         forcedEnd = Math.max(forcedEnd, to);
     }
 
     /**
-     * Sees that there are zeros or data below {@code to} before a DISK round writes there, so that
-     * forcing it changes no metadata. Not under the log's lock.
+     * Preallocates the file up to {@code to} before a DISK round writes there, so that the force
+     * changes no file metadata. Called without the log's lock.
      */
     void allocate(StorageFile raw, int to, int extentBytes) throws IOException {
         long needed = (long) ExtentFile.DATA + to;
@@ -368,22 +387,29 @@ final class Extent {
         return (long) ExtentFile.DATA + extentBytes;
     }
 
-    /** Whether zeros should be written aside now. Under the log's lock, or by the writer. */
+    /**
+     * Returns true if more space should be preallocated in the background. Called under the log's
+     * lock or by the writer.
+     */
     boolean cramped(int extentBytes) {
         long free = allocated - ExtentFile.DATA - touchedEnd;
         return free < Math.min(touchedEnd, GREATEST_AHEAD) / 2 && allocated < greatest(extentBytes);
     }
 
-    /** Up to where zeros should lie: twice of what there is, within bounds. The log's lock. */
+    /**
+     * Returns the file size to preallocate: twice the written size, within limits. Called under the
+     * log's lock.
+     */
     long roomAhead(int extentBytes) {
         long ahead = Math.max(FIRST_ALLOCATION, Math.min(touchedEnd, GREATEST_AHEAD));
         return Math.min(greatest(extentBytes), ExtentFile.DATA + touchedEnd + ahead);
     }
 
     /**
-     * Writes some of the zeros up to {@code target} aside of the writer. Not under the log's lock.
+     * Preallocates one step towards {@code target} in the background. Called without the log's
+     * lock.
      *
-     * @return whether there were any to write
+     * @return true if the file was smaller than {@code target}
      */
     boolean growAside(StorageFile raw, long target) throws IOException {
         fileLock.lock();
@@ -396,17 +422,19 @@ final class Extent {
         }
     }
 
-    /** Returns when no force aside is under way that might have failed. */
+    /** Waits until a running background force has finished and recorded any failure. */
     void awaitAside() {
         asideLock.lock();
         try {
-            // nothing: who held it is done
+            // Acquiring the lock is enough: its previous holder has finished.
         } finally {
             asideLock.unlock();
         }
     }
 
-    /** Cuts what was allocated and never used. Nobody writes at that time. */
+    /**
+     * Removes unused preallocated space. No other thread may write to the file during this call.
+     */
     void trim() throws IOException {
         SharedFile opened = file;
         long end = (long) ExtentFile.DATA + size;
@@ -417,8 +445,8 @@ final class Extent {
     }
 
     /**
-     * Whether the file of an extent that grows is open, nobody has wanted it since {@link #rest},
-     * and all that was written to it is durable.
+     * Returns true if the extent is unsealed, and its file is open, fully durable and unused since
+     * the last call of {@link #rest}.
      */
     boolean isIdle() {
         return file != null
@@ -429,7 +457,7 @@ final class Extent {
                 && spanTo <= forcedEnd;
     }
 
-    /** Closes the file of an extent that {@link #isIdle} until it is wanted again. */
+    /** Closes the file of an extent for which {@link #isIdle} is true, until it is needed again. */
     void restGrowing() throws IOException {
         try {
             trim();
@@ -439,18 +467,22 @@ final class Extent {
         }
     }
 
-    /** Closes file and index of a sealed extent that nobody has wanted since the last call. */
+    /**
+     * Closes the file and unloads the index of a sealed extent that was not used since the last
+     * call.
+     */
     void rest() {
         if (seal == null || used) {
             used = false;
             return;
         }
         closeFile();
-        index = null; // the file's index is the same when it is read again: so are its blocks
+        // The verified blocks stay valid, because the reloaded index is the same.
+        index = null;
         blockCrcs = null;
     }
 
-    /** The log no longer has this extent; its bytes stay for those who read them. */
+    /** Releases the extent after its removal from the log. Open slices can still read its bytes. */
     void drop() {
         overlay.clear();
         closeFile();

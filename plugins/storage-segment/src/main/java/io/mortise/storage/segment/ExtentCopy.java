@@ -17,9 +17,9 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
- * Makes a sealed copy of an extent's first batches. What is damaged comes along as it is and is
- * refused afterwards too; what lies below the log's start is left out. Under the log's copy lock;
- * nothing is staged.
+ * Makes a sealed copy of the first batches of an extent. Damaged bytes are copied unchanged and
+ * remain unreadable. Batches below the log's start offset are omitted. The caller holds the log's
+ * copy lock, and the log has no staged data.
  */
 final class ExtentCopy {
     private static final int STEP = 1 << 20;
@@ -31,14 +31,14 @@ final class ExtentCopy {
     private final Extent to;
     private final SharedFile file;
 
-    /** Where in the copy damaged bytes begin. */
+    /** The positions in the copy at which damaged ranges start. */
     private final BitSet refused = new BitSet();
 
     /**
-     * Begins.
+     * Prepares a copy.
      *
-     * @param to empty
-     * @param file of {@code to}, with a header
+     * @param to the target extent, which must be empty
+     * @param file the file of {@code to}, which already has a header
      */
     ExtentCopy(
             SegmentLog log,
@@ -55,7 +55,9 @@ final class ExtentCopy {
         this.file = file;
     }
 
-    /** Copies what lies before {@code end}, a boundary, and seals the copy. */
+    /**
+     * Copies the batches before offset {@code end}, which is a batch boundary, and seals the copy.
+     */
     void upTo(long end) throws IOException {
         long next = Math.max(from.baseOffset(), log.startOffset());
         while (next < end) {
@@ -98,7 +100,10 @@ final class ExtentCopy {
         return to.endOffset;
     }
 
-    /** Bytes as they are, wherever they lie; zeros where a file has lost its end. */
+    /**
+     * Reads a range without validating it, from whichever files hold it. Bytes beyond the end of a
+     * shortened file are zeros.
+     */
     private ByteBuffer raw(int begin, int end) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(end - begin);
         int at = begin;

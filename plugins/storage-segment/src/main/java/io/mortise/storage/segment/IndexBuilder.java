@@ -18,17 +18,17 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.zip.CRC32C;
 
-/** Builds indexes from the batches in own files. */
+/** Builds block indexes from the batches in extent files, and seals extents. */
 final class IndexBuilder {
     private static final BitSet NONE = new BitSet();
 
     private IndexBuilder() {}
 
     /**
-     * Indexes the part of an extent that recovery trusted without a look, back to where {@code
-     * offset} lies. A start replays the end of every log, which must not cost a whole extent each.
-     * Nor must retention's look at the first batch, which needs no index. Under the log's lock:
-     * after a restart, for at most one extent's bytes.
+     * Indexes the part of an extent that recovery did not scan, backwards from its end to {@code
+     * offset}. The broker replays the end of every log at startup, which must not require reading a
+     * whole extent for each. Retention reads the first batch, which needs no index. Runs under the
+     * log's lock, only after a restart, and reads at most one extent.
      */
     static void refine(FileLayer files, Extent extent, long offset) throws IOException {
         while (offset > extent.baseOffset() && extent.isCoarseAt(offset)) {
@@ -41,8 +41,9 @@ final class IndexBuilder {
     }
 
     /**
-     * False unless good batches lead from there to the offset at which the coarse part ends: that
-     * bears out the base offset of the first, which its CRC does not cover.
+     * Indexes the coarse part from position {@code from} on. Returns false unless valid batches
+     * lead from there to the offset at which the coarse part ends. That confirms the base offset of
+     * the first batch, which its CRC does not cover.
      */
     private static boolean refineEnd(StorageFile file, Extent extent, int from) throws IOException {
         var walk = new BatchWalk(file, ExtentFile.DATA, from, extent.baseOffset());
@@ -77,7 +78,10 @@ final class IndexBuilder {
         putInPlace(extent, finer, passed);
     }
 
-    /** The bytes are at hand: no reader has to come back. A header is believed with its batch. */
+    /**
+     * Indexes batches up to the first invalid one. They are verified here, so that readers need not
+     * do it again, and because a header is trusted only if its batch is valid.
+     */
     private static void indexGood(BatchWalk walk, Extent extent, SparseIndex finer, BitSet passed)
             throws IOException {
         while (walk.peek(extent.coarseEnd)
@@ -90,10 +94,11 @@ final class IndexBuilder {
         }
     }
 
-    /** Adds the entries behind the coarse part, and makes it the extent's index. */
+    /** Adds the entries after the coarse part to {@code finer}, and makes it the extent's index. */
     private static void putInPlace(Extent extent, SparseIndex finer, BitSet passed) {
         SparseIndex coarse = extent.requireIndex();
-        passed.clear(Math.max(0, finer.count - 1)); // it may go on behind what was looked at
+        // The last block may extend beyond the scanned range.
+        passed.clear(Math.max(0, finer.count - 1));
         for (int i = 0; i < coarse.count; i++) {
             if (coarse.positions[i] >= extent.coarseEnd) {
                 finer.add(coarse.offsets[i], coarse.positions[i]);
@@ -104,7 +109,8 @@ final class IndexBuilder {
     }
 
     /**
-     * Goes on behind damaged bytes with an entry for each; whether there is something good there.
+     * Skips damaged bytes, and starts a block both at the damage and after it. Returns true if a
+     * valid batch follows.
      */
     private static boolean passDamage(
             BatchWalk walk, StorageFile file, SparseIndex index, Extent extent) throws IOException {
@@ -127,8 +133,8 @@ final class IndexBuilder {
     }
 
     /**
-     * Seals an extent that grew and no longer does. What is damaged in it keeps its place and a CRC
-     * that it does not pass. Under the log's copy lock.
+     * Seals an extent that no longer receives appends. Damaged blocks stay in place and get a CRC
+     * that they do not match. Called under the log's copy lock.
      */
     static void sealGrown(SegmentLog log, Extent extent, SharedFile file) throws IOException {
         SparseIndex known;
@@ -142,9 +148,10 @@ final class IndexBuilder {
     }
 
     /**
-     * As {@link #sealGrown}, of a copy, which may have gaps.
+     * Like {@link #sealGrown}, but for a copy, which may have offset gaps.
      *
-     * @param refused where bytes begin that are refused whether or not their batches pass
+     * @param refused the start positions of ranges that must remain unreadable even if their
+     *     batches pass their CRCs
      */
     static void sealCopy(SegmentLog log, Extent extent, SharedFile file, BitSet refused)
             throws IOException {
@@ -200,7 +207,8 @@ final class IndexBuilder {
         if (damaged.isEmpty() && index.count > 0) {
             crcs[index.count - 1] = (int) crc.getValue();
         } else {
-            crcs = readAgain(walk, index, extent.size); // there are blocks of other lengths
+            // Damage has changed the block boundaries.
+            crcs = readAgain(walk, index, extent.size);
         }
         for (int i = 0; i < index.count; i++) {
             crcs[i] = ExtentFile.salted(crcs[i], extent.name, index.positions[i]);
@@ -235,14 +243,17 @@ final class IndexBuilder {
                         + log.name()
                         + ": the batch at offset "
                         + walk.offset()
-                        + " fails its check in file '"
+                        + " fails its integrity check in file '"
                         + file.file().path()
-                        + "' at "
+                        + "' at position "
                         + (ExtentFile.DATA + walk.position())
-                        + "; no copy of it is made");
+                        + "; the extent is not rewritten");
     }
 
-    /** Goes on at the next good batch, where there is a file to search, or the next known place. */
+    /**
+     * Moves the walk past damaged bytes: to the next valid batch if {@code search} is not null and
+     * holds one, and otherwise to the next known batch boundary.
+     */
     private static void jumpBehind(
             BatchWalk walk, Extent extent, SparseIndex known, @Nullable StorageFile search)
             throws IOException {

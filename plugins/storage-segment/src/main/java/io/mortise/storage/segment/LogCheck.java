@@ -10,12 +10,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads logs from end to end and says what fails, whether or not it passed before. */
+/**
+ * Reads whole logs and collects the problems found. Blocks that were verified earlier are checked
+ * again.
+ */
 final class LogCheck {
-    /** Of a log that cannot be recovered. */
+    /** The advice to the operator for a log that cannot be recovered. */
     static final String REMEDY =
-            "the other logs are served; restore this one from a backup or another copy, or delete"
-                    + " it, and check the disk";
+            "the other logs are still served; restore this log from a backup or another copy, or"
+                    + " delete it, and check the disk";
 
     private static final int STEP = 1 << 20;
 
@@ -51,7 +54,7 @@ final class LogCheck {
                 if (!log.deleted()) {
                     throw refused;
                 }
-                return; // meanwhile
+                return; // the log was deleted during the check
             }
         }
     }

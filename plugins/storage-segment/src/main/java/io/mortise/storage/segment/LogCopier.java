@@ -21,10 +21,10 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * Moves bytes from the commit log and packs to own files, and seals extents that no longer grow: in
- * the background, one bounded step at a time. The commit log stays the truth of a range until its
- * copy is forced. Its bytes are read back, mostly from the page cache: kept in memory until then,
- * they would take 1 MB and more for each log.
+ * Moves data from the commit log and packs to extent files, and seals extents that no longer
+ * receive appends. Runs in the background, in bounded steps. The commit log remains authoritative
+ * for a range until the copy is forced. The data is read back from the commit log, usually from the
+ * page cache, because keeping it in memory would take 1 MB or more per log.
  */
 final class LogCopier {
     private static final int RUN = 1 << 20;
@@ -34,7 +34,7 @@ final class LogCopier {
     private final PieceReader reader;
     private final LogPacker packer;
 
-    /** One step at a time is taken. */
+    /** The copy buffer. One is enough, because only one step runs at a time. */
     private final ByteBuffer gathered = ByteBuffer.allocateDirect(256 << 10);
 
     LogCopier(FileLayer files, EngineMetrics metrics, DamageLog damage, LogPacker packer) {
@@ -44,13 +44,13 @@ final class LogCopier {
         this.reader = new PieceReader(damage);
     }
 
-    /** What one step copies. */
+    /** The adjacent pieces that one step copies. */
     private record Run(Extent extent, SharedFile file, List<Piece> pieces) {}
 
     /**
-     * Copies one run of the log's first pieces.
+     * Copies the log's first run of adjacent pieces to its extent file.
      *
-     * @return whether there was one
+     * @return true if there was a run to copy
      */
     boolean copyRun(SegmentLog log) throws IOException {
         log.copyLock.lock();
@@ -127,7 +127,7 @@ final class LogCopier {
         metrics.copiedBytes().add(at - start);
     }
 
-    /** Writes what was gathered; returns the position behind it. */
+    /** Writes the buffered bytes and returns the position after them. */
     private static int write(Run run, ByteBuffer buffer, int position, CRC32C runCrc)
             throws IOException {
         buffer.flip();
@@ -145,7 +145,10 @@ final class LogCopier {
         return end;
     }
 
-    /** Once the commit file is gone, only this vouches for the copy. */
+    /**
+     * Writes the mark for a copied run. After the commit file is released, only the mark shows that
+     * the copy is valid.
+     */
     private static void mark(SegmentLog log, Run run, int from, int to, int crc)
             throws IOException {
         Mark mark;
@@ -171,7 +174,10 @@ final class LogCopier {
         force(log, run.extent, run.file.file(), end);
     }
 
-    /** Makes own bytes below {@code end} durable, and the file's name. A failure fails the log. */
+    /**
+     * Makes the extent's file durable up to {@code end}, including its name. A failure marks the
+     * log as failed.
+     */
     private void force(SegmentLog log, Extent extent, StorageFile file, int end)
             throws IOException {
         extent.asideLock.lock();
@@ -200,7 +206,10 @@ final class LogCopier {
         }
     }
 
-    /** What a round wrote must not become durable without what vouches for it. */
+    /**
+     * Writes the pending mark, because a round's bytes must not become durable without the mark
+     * that covers them.
+     */
     private static void writeMark(SegmentLog log, Extent extent, StorageFile file)
             throws IOException {
         Mark mark;
@@ -228,8 +237,8 @@ final class LogCopier {
     }
 
     /**
-     * Whether only a rest in the commit log keeps an extent with a file of its own from being
-     * sealed.
+     * Returns true if an extent has a file and could be sealed, except that some of its data is
+     * still in the commit log.
      */
     boolean holdsBack(SegmentLog log) {
         log.lock.lock();
@@ -247,8 +256,8 @@ final class LogCopier {
     }
 
     /**
-     * Whether an extent that has a file of its own has older batches in a pack: all that a restart
-     * trusts of the file ends before them.
+     * Returns true if an extent that has a file also has older batches in a pack. The part of the
+     * file that recovery trusts ends before those batches.
      */
     static boolean isMixed(SegmentLog log) {
         log.lock.lock();
@@ -266,7 +275,7 @@ final class LogCopier {
         }
     }
 
-    /** Whether a piece of the log lies in a file that the release of {@code files} waits for. */
+    /** Returns true if the log is healthy and has a piece in a file that matches {@code files}. */
     static boolean holds(SegmentLog log, Predicate<FrameFile> files) {
         log.lock.lock();
         try {
@@ -284,9 +293,9 @@ final class LogCopier {
     }
 
     /**
-     * Seals the log's first extent that is whole in its own file and no longer grows.
+     * Seals the log's first extent that is completely in its file and no longer receives appends.
      *
-     * @return whether there was one
+     * @return true if there was such an extent
      */
     boolean sealOne(SegmentLog log) throws IOException {
         log.copyLock.lock();
@@ -336,8 +345,8 @@ final class LogCopier {
     }
 
     /**
-     * Makes the own bytes of rounds that asked for less than DISK durable, so that the checkpoint
-     * can pass them.
+     * Forces the bytes that rounds with a durability below DISK wrote to extent files, so that the
+     * checkpoint can advance past them.
      */
     void forceDirty(SegmentLog log) throws IOException {
         log.copyLock.lock();

@@ -14,7 +14,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** One opening of a log: refused after it was closed, though the log may be open again by then. */
+/**
+ * The handle of an open log. Once closed, it rejects operations even if the log has been opened
+ * again.
+ */
 final class LogHandle implements LogStorage, ImmediateReads {
     private final SegmentEngine engine;
     private final SegmentLog log;

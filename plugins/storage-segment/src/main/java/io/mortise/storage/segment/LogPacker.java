@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Moves what small logs have in files that are to go into packs: in the background, with one force
- * for all logs. The old file stays the truth of a range until the pack is durable; what was cut,
- * replaced or deleted meanwhile is dead in the pack from the start.
+ * Moves the data of small logs from files that are to be released into packs. Runs in the
+ * background, with one force for all logs in a pack. The old file remains authoritative for a range
+ * until the pack is durable. Ranges that were truncated, replaced or deleted in the meantime become
+ * dead data in the pack.
  */
 final class LogPacker {
-    /** Pieces are joined up to so many bytes: a read looks at a whole one. */
+    /** The maximum size to which pieces are joined. A read always loads a whole piece. */
     private static final int GREATEST_PIECE = 64 << 10;
 
     private final Packs packs;
@@ -35,28 +36,28 @@ final class LogPacker {
         this.reader = new PieceReader(damage);
     }
 
-    /** Pieces that follow each other, whose files are retained. */
+    /** Adjacent pieces of one log, whose files are retained. */
     private record Group(SegmentLog log, Overlay overlay, int epoch, List<Piece> pieces) {
         void release() {
             pieces.forEach(piece -> piece.file().shared().release());
         }
     }
 
-    /** Where a group lies now. */
+    /** The location of a group in the new pack. */
     private record Moved(Group group, long position, int length) {}
 
     /**
-     * Whether what the extent has in shared files stays there: the log is small and the extent has
-     * no file of its own. Under the log's lock.
+     * Returns true if the extent's data stays in shared files, because the log is small and the
+     * extent has no file. Called under the log's lock.
      */
     boolean takes(SegmentLog log, Extent extent) {
         return !extent.hasFile && log.overlaidBytes < settings.ownFileBytes();
     }
 
     /**
-     * Moves all pieces of small logs that lie in the files that are to go.
+     * Moves all pieces that small logs have in the files matching {@code from} to new packs.
      *
-     * @return pieces that are elsewhere now
+     * @return the number of joined pieces that are now read from the new packs
      */
     int pack(Iterable<SegmentLog> logs, Predicate<FrameFile> from) throws IOException {
         var groups = new ArrayList<Group>();
@@ -125,7 +126,7 @@ final class LogPacker {
         }
     }
 
-    /** Writes one pack with the first groups, as many as it takes. */
+    /** Writes one pack with as many of the first groups as fit. */
     private PackFile write(List<Group> groups, List<Moved> made) throws IOException {
         PackWriter writer = packs.begin();
         boolean sealed = false;
@@ -167,7 +168,10 @@ final class LogPacker {
         made.add(new Moved(group, at, bytes));
     }
 
-    /** Has the log read from the pack, unless what was moved is not there any more. */
+    /**
+     * Switches the log to the copy in the pack. Returns false if the log no longer has the original
+     * pieces.
+     */
     private static boolean swap(PackFile pack, Moved moved) {
         SegmentLog log = moved.group.log;
         log.copyLock.lock();
@@ -196,7 +200,10 @@ final class LogPacker {
         }
     }
 
-    /** Where the pieces lie one after the other; -1 if one was cut or went. */
+    /**
+     * Returns the index at which the overlay holds these pieces consecutively, or -1 if one was
+     * truncated or removed.
+     */
     private static int indexOf(Overlay overlay, List<Piece> pieces) {
         int first = overlay.firstEndingAfter(pieces.getFirst().base());
         if (first + pieces.size() > overlay.count()) {

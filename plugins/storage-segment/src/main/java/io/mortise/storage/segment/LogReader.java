@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /**
- * Reads: what is staged and what the commit log holds is copied, what an own file holds is lent as
- * a region. Where the bytes are is found out under the log's lock, the files are read outside of
- * it. Any thread.
+ * Reads batches from logs. Staged data and data in shared files is copied; data in an extent file
+ * is returned as a file region. The bytes are located under the log's lock, and read outside it.
+ * Thread-safe.
  */
 final class LogReader {
     private final FileLayer files;
@@ -52,17 +52,17 @@ final class LogReader {
         return new OffsetOutOfRangeException(
                 "log "
                         + log.name()
-                        + " was asked for offset "
+                        + ": offset "
                         + offset
-                        + ", it has "
+                        + " is outside the log's range of "
                         + log.startOffset()
                         + " to "
                         + log.endOffset());
     }
 
     /**
-     * As {@link #read}, of a log that failed, below its start or past a cut under way too. Whatever
-     * was checked before is checked again.
+     * Like {@link #read}, but also reads from a failed log, below the start offset, and beyond a
+     * truncation in progress. Blocks that were verified earlier are checked again.
      */
     LogSlice readAny(SegmentLog log, long offset, long limit, int maxBytes) throws IOException {
         try {
@@ -73,9 +73,9 @@ final class LogReader {
     }
 
     /**
-     * As {@link #readAny}, for who keeps what is damaged.
+     * Like {@link #readAny}, for callers that handle damaged ranges themselves.
      *
-     * @throws DamagedBytes where a batch fails its check
+     * @throws DamagedBytes if a batch fails its check
      */
     LogSlice readRaw(SegmentLog log, long offset, long limit, int maxBytes) throws IOException {
         return read(log, offset, limit, maxBytes, false);
@@ -95,7 +95,10 @@ final class LogReader {
         }
     }
 
-    /** Reads in the extent that holds {@code offset}; empty up to its end if nothing is left. */
+    /**
+     * Reads from the extent that holds {@code offset}. If it has no more batches, returns an empty
+     * slice that reaches to its end.
+     */
     private LogSlice readExtent(
             SegmentLog log, long offset, long limit, int maxBytes, boolean withinBounds)
             throws IOException {
@@ -105,7 +108,8 @@ final class LogReader {
         log.lock.lock();
         try {
             log.requireThere();
-            // Under the lock: extents beyond either bound may go, and nobody may open a name again.
+            // Check the bounds under the lock: extents outside them may be deleted, and their files
+            // must not be reopened.
             if (withinBounds && offset < log.startOffset) {
                 throw outOfRange(log, offset);
             }
@@ -129,7 +133,8 @@ final class LogReader {
             pieces = overlaid ? pieces(extent, first, limit, maxBytes) : List.of();
             own = overlaid ? null : OwnRange.of(log, extent, first, offset, limit, maxBytes, files);
             if (own != null && !withinBounds) {
-                own.trustNothing(); // who copies makes new checksums
+                // A copy gets new checksums, which would hide damage.
+                own.trustNothing();
             }
         } finally {
             log.lock.unlock();
@@ -157,7 +162,8 @@ final class LogReader {
     }
 
     /**
-     * The part of whole good batches that a read may have, from the one that holds {@code offset}.
+     * Returns the valid batches in {@code bytes} that are within the read's limits, starting with
+     * the one that holds {@code offset}.
      */
     private static LogSlice within(ByteBuffer bytes, long offset, long limit, int maxBytes) {
         int from = 0;
@@ -180,7 +186,7 @@ final class LogReader {
                 : SegmentSlice.memory(base, next, bytes.slice(from, to - from));
     }
 
-    /** Pieces that follow each other without a gap; their files are retained. */
+    /** Returns adjacent pieces from index {@code first} on, and retains their files. */
     private static List<Piece> pieces(Extent extent, int first, long limit, int maxBytes) {
         var pieces = new ArrayList<Piece>();
         int bytes = 0;

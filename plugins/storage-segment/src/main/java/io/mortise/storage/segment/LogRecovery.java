@@ -30,9 +30,10 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * Puts one log together after a start: offset by offset, a range comes from the commit log if a
- * frame has it, otherwise from the own file; where neither goes on, the log ends. Sealed extents
- * are trusted, others from the checkpoint's cut on read and checked.
+ * Rebuilds one log at startup, in offset order. Each range is taken from a frame in the commit log
+ * or a pack if there is one, and otherwise from the extent file. The log ends where neither
+ * continues. Sealed extents are trusted; other extents are read and verified from the checkpoint's
+ * cut on.
  */
 final class LogRecovery implements Runnable {
     private static final int GREATEST_VIRTUAL = 64 << 20;
@@ -48,19 +49,22 @@ final class LogRecovery implements Runnable {
     private @Nullable StorageFile file;
     private int fileEnd;
 
-    /** Own bytes were written below this, whether or not they are still there. */
+    /** The position up to which the file was written, whether or not the bytes are still intact. */
     private int claimedEnd;
 
-    /** Own bytes from here to {@link #fileEnd} are as they were written: a mark passes. */
+    /**
+     * The start of the range up to {@link #fileEnd} that matches a mark's CRC, and so is unchanged
+     * since it was written.
+     */
     private int passedFrom;
 
-    /** No mark and no checkpoint tells of own bytes from here on. */
+    /** The end of the bytes that any mark or the checkpoint mentions. */
     private int markedEnd;
 
-    /** As the last mark has them. */
+    /** The leader epochs according to the latest mark. */
     private EpochRuns claimedEpochs = EpochRuns.NONE;
 
-    /** Own bytes below this need not be written again: who wrote them has forced them. */
+    /** The end of the bytes that were already forced, and so need not be rewritten. */
     private int forcedEnd;
 
     private int ownEnd;
@@ -82,8 +86,8 @@ final class LogRecovery implements Runnable {
     }
 
     /**
-     * The names of files that the log does not use are left in the set of bases. Those of different
-     * logs may run at the same time.
+     * Recovers the log. Base offsets of files that the log does not use remain in {@code bases}.
+     * Recoveries of different logs may run concurrently.
      */
     @Override
     public void run() {
@@ -102,7 +106,7 @@ final class LogRecovery implements Runnable {
         }
     }
 
-    /** After {@link #run}. */
+    /** Returns the log. Valid after {@link #run}. */
     SegmentLog log() {
         return log;
     }
@@ -111,13 +115,14 @@ final class LogRecovery implements Runnable {
         try (StorageFile left = file) {
             file = null;
         } catch (IOException ignored) {
-            // it was not written well; the log is not believed
+            // Recovery has already failed, and the log is marked as broken.
         }
     }
 
     /**
-     * Whether the disk says more than the log has: frames that it does not go on with, or a cut
-     * that does not fit its files. Neither must ever be met again.
+     * Returns true if the disk holds stale information about the log: frames beyond its end, or a
+     * checkpoint cut that does not match its files. The caller must invalidate it, so that no later
+     * recovery uses it.
      */
     boolean hasStale() {
         boolean frames =
@@ -126,8 +131,9 @@ final class LogRecovery implements Runnable {
     }
 
     /**
-     * Begins with the last file at or below the start. Where that does not reach the start, the
-     * file is left over from before the start was moved, and the start lies in a frame.
+     * Scans the log from the last file at or below the start offset. If that file does not reach
+     * the start offset, it is left over from before the start was advanced, and the scan restarts
+     * at the frame that holds the start offset.
      */
     private void walk() throws IOException {
         Long base = lastFinished(seed.startOffset);
@@ -141,8 +147,8 @@ final class LogRecovery implements Runnable {
     }
 
     /**
-     * The last file at or below {@code offset} that was finished and is not covered: a file whose
-     * offsets a sealed one before it holds was replaced by that one.
+     * Returns the base offset of the last complete file at or below {@code offset}, or null. A file
+     * whose offsets an earlier sealed file covers was replaced by that file, and is deleted.
      */
     private @Nullable Long lastFinished(long offset) throws IOException {
         Long last = null;
@@ -163,7 +169,9 @@ final class LogRecovery implements Runnable {
         return last;
     }
 
-    /** As {@link ExtentFile#open}; a damaged header costs nothing where the rest is there. */
+    /**
+     * Like {@link ExtentFile#open}, but repairs a damaged header if the rest of the file allows it.
+     */
     private @Nullable StorageFile open(Name name) throws IOException {
         try {
             StorageFile opened = ExtentFile.open(files, name);
@@ -180,7 +188,10 @@ final class LogRecovery implements Runnable {
         return ExtentFile.open(files, name);
     }
 
-    /** A file without a header was never finished, unless a checkpoint says that it was. */
+    /**
+     * Deletes a file that was replaced or has no header. Fails if the header is missing although
+     * the checkpoint records durable data in the file.
+     */
     private void deleteUnfinished(Name name, boolean covered) throws IOException {
         if (!covered && claimed(name.baseOffset())) {
             throw new CorruptLogException(
@@ -188,14 +199,14 @@ final class LogRecovery implements Runnable {
                             + seed.id
                             + ": the header of file '"
                             + name.path()
-                            + "' is gone, which holds offsets from "
+                            + "' is missing; the file holds the records from offset "
                             + name.baseOffset()
                             + " on");
         }
         files.delete(name.path());
     }
 
-    /** Whether the checkpoint says that the extent has durable bytes of its own. */
+    /** Returns true if the checkpoint records durable bytes in the file of this extent. */
     private boolean claimed(long base) {
         Cut cut = seed.cut;
         return base < cut.extentBase() || (base == cut.extentBase() && cut.position() > 0);
@@ -205,7 +216,7 @@ final class LogRecovery implements Runnable {
         cursor = offset;
         current = null;
         while (step()) {
-            // offset by offset
+            // Each step recovers the next range of offsets.
         }
         leaveFile();
     }
@@ -233,7 +244,10 @@ final class LogRecovery implements Runnable {
         return (file != null && (belowStart() || damagedBytes())) || lostFrame() || lostStart();
     }
 
-    /** Between two frames of the log one was lost whose header does not say whose it was. */
+    /**
+     * Bridges a gap between two frames of the log with a damaged frame whose header no longer
+     * identifies its log. Returns true if there is such a frame.
+     */
     private boolean lostFrame() throws IOException {
         Map.Entry<Long, Found> before = seed.frames.lowerEntry(cursor);
         Map.Entry<Long, Found> after = seed.frames.higherEntry(cursor);
@@ -256,9 +270,10 @@ final class LogRecovery implements Runnable {
     }
 
     /**
-     * Continues behind a gap where the first files of the log were. They were deleted when the
-     * start was moved, and the frame that recorded the new start was lost afterwards. Data behind
-     * the gap that is known to have been durable distinguishes this from the end of the log.
+     * Continues after a gap where the first files of the log were. They were deleted when the start
+     * offset was advanced, and the frame that recorded the new start was lost afterwards. Data
+     * after the gap that is known to have been durable distinguishes this case from the end of the
+     * log.
      */
     private boolean lostStart() throws IOException {
         if (cursor < seed.startOffset || log.extents.stream().anyMatch(it -> it.hasFile)) {
@@ -279,7 +294,7 @@ final class LogRecovery implements Runnable {
             log.startOffset = end;
             cursor = end;
         } else {
-            // One byte is no batch, so readers are refused the range.
+            // A single byte is not a valid batch, so reads of this range fail.
             Found before = Objects.requireNonNull(seed.frames.lowerEntry(cursor)).getValue();
             overlay(
                     new Found(
@@ -302,7 +317,8 @@ final class LogRecovery implements Runnable {
     }
 
     /**
-     * What is missing below the log's start is wanted by nobody, be it damaged or never durable.
+     * Skips invalid bytes below the log's start offset. They are not needed, whether they are
+     * damaged or were never durable.
      */
     private boolean belowStart() throws IOException {
         Extent extent = current;
@@ -329,7 +345,10 @@ final class LogRecovery implements Runnable {
         cursor = offset;
     }
 
-    /** What a mark vouches for and does not pass: the log goes on behind it. */
+    /**
+     * Skips bytes that a mark covers but that fail their check. Returns true if the log continues
+     * after them.
+     */
     private boolean damagedBytes() throws IOException {
         Extent extent = current;
         StorageFile own = file;
@@ -339,12 +358,14 @@ final class LogRecovery implements Runnable {
             return false;
         }
         boolean followed = followed();
-        // What follows was appended later, when all of this one was durable.
+        // Any data that follows was appended after this whole extent was durable.
         int end = followed || nextFrame != null ? claimedEnd : extent.settledEnd;
         if (extent.size >= passedFrom) {
-            end = Math.max(end, fileEnd); // these bytes were written as they are
+            // These bytes are unchanged since they were written.
+            end = Math.max(end, fileEnd);
         }
-        end = followed ? Math.max(end, extent.size + 1) : end; // even if its last mark is gone
+        // A later file proves that data is missing, even if this file's last mark is lost.
+        end = followed ? Math.max(end, extent.size + 1) : end;
         if (extent.size >= end) {
             return false;
         }
@@ -368,7 +389,7 @@ final class LogRecovery implements Runnable {
         return true;
     }
 
-    /** Whether a later file shows that all before it was durable. */
+    /** Returns true if a mark in a later file proves that all data before that file was durable. */
     private boolean followed() throws IOException {
         for (long base : bases.tailSet(cursor, false)) {
             var name = new Name(seed.number, base);
@@ -383,9 +404,11 @@ final class LogRecovery implements Runnable {
     }
 
     /**
-     * Where the frame at {@code offset} lies: before the next good own bytes, by as many as the
-     * frames between have. Where something else is damaged between them nobody knows, and it
-     * follows at once; where nothing is behind the frames, it lies behind all own bytes.
+     * Returns the position in the extent of the frame at {@code offset}, which follows damaged
+     * bytes. It is normally the position of the file's next valid batch minus the size of the
+     * frames in between. If there is more damage in between, the position is unknown, and the frame
+     * is placed right after the start of the damage. If nothing follows the frames, it is placed
+     * after all bytes of the file.
      */
     private int sizeAt(long offset, Extent extent, StorageFile own, int end) throws IOException {
         Long nextBase = bases.higher(cursor);
@@ -402,7 +425,7 @@ final class LogRecovery implements Runnable {
         return found || seed.frames.higherKey(framed) != null ? from : end;
     }
 
-    /** What lies below the log's start is wanted by nobody. */
+    /** Reports a damaged range, except for the part below the log's start offset. */
     private void damaged(String path, long from, long to) {
         if (to >= 0 && to <= seed.startOffset) {
             return;
@@ -411,16 +434,19 @@ final class LogRecovery implements Runnable {
         String problem =
                 "log "
                         + log.name()
-                        + ": bytes from offset "
+                        + ": the records from offset "
                         + first
                         + (to < 0 ? " on" : " to " + (to - 1))
                         + " in file '"
                         + path
-                        + "' are not those that were written";
+                        + "' are damaged";
         damage.found(new StorageProblem(log.id, path, first, to, problem, DamageLog.REMEDY));
     }
 
-    /** Begins with a file; false if it was never finished, as if it were not there. */
+    /**
+     * Continues recovery in the given file. If the file was never completed, deletes it and returns
+     * false.
+     */
     private boolean enter(Name name) throws IOException {
         StorageFile opened = open(name);
         if (opened == null) {
@@ -440,15 +466,15 @@ final class LogRecovery implements Runnable {
         var extent = new Extent(name.log(), name.baseOffset());
         extent.named = true;
         extent.hasFile = true;
-        extent.nameForced = true; // recovery ends with a force of the directory
-        extent.follows = true; // and all that it finds is durable then
+        extent.nameForced = true; // recovery ends by forcing the directory
+        extent.follows = true; // all recovered data is durable by then
         log.extents.add(extent);
         current = extent;
         file = opened;
         int bytes = (int) Math.min(Integer.MAX_VALUE, opened.size() - ExtentFile.DATA);
         fileEnd = Math.min(bytes, vouchedEnd(extent, opened));
         if (extent.baseOffset() < seed.cut.extentBase()) {
-            fileEnd = bytes; // it was durable and sealed; its trailer is damaged
+            fileEnd = bytes; // the extent was durable and sealed, but its trailer is damaged
             extent.settledEnd = bytes;
             forcedEnd = bytes;
         }
@@ -458,7 +484,7 @@ final class LogRecovery implements Runnable {
         return true;
     }
 
-    /** Up to where marks and checkpoint vouch for own bytes. */
+    /** Returns the position up to which the marks and the checkpoint confirm the file's bytes. */
     private int vouchedEnd(Extent extent, StorageFile opened) throws IOException {
         List<Mark> marks = Mark.read(opened, extent.name);
         extent.marked = marks.stream().mapToInt(Mark::from).toArray();
@@ -477,7 +503,8 @@ final class LogRecovery implements Runnable {
         markedEnd = Math.max(end, claimedEnd);
         for (Mark mark : marks) {
             if (mark.from() < mark.to() && mark.from() < mark.durable()) {
-                forcedEnd = Math.min(forcedEnd, mark.from()); // a copy to before them
+                // This mark covers a copy into a range below the durable position.
+                forcedEnd = Math.min(forcedEnd, mark.from());
             }
         }
         passedFrom = Integer.MAX_VALUE;
@@ -542,11 +569,15 @@ final class LogRecovery implements Runnable {
 
     private void leaveFileQuietly() {
         if (file != null) {
-            throw new IllegalStateException("a virtual extent has no file");
+            throw new IllegalStateException(
+                    "an extent that exists only in shared files must not have an open file");
         }
     }
 
-    /** Takes over good batches from the own file, up to the next frame. */
+    /**
+     * Recovers valid batches from the extent file, up to the next frame. Returns true if there were
+     * any.
+     */
     private boolean ownBatch() throws IOException {
         Extent extent = current;
         StorageFile own = file;
@@ -574,8 +605,8 @@ final class LogRecovery implements Runnable {
     }
 
     /**
-     * Cuts what lies behind the last good own batch, so that it is never met again, and makes
-     * durable what was found and not forced.
+     * Finishes the current file. Truncates it after the last valid batch, so that no later recovery
+     * finds the rest, and forces recovered bytes that were not yet durable.
      */
     private void leaveFile() throws IOException {
         StorageFile own = file;
@@ -586,13 +617,15 @@ final class LogRecovery implements Runnable {
             long end = (long) ExtentFile.DATA + ownEnd;
             boolean changed = own.size() > end;
             if (changed || ownEnd > extent.coarseEnd) {
-                forceOwnBytes(own, extent, end); // first: the marks vouch for them
+                // Force the bytes before writing the marks that declare them durable.
+                forceOwnBytes(own, extent, end);
                 extent.markSequence =
                         Mark.settle(own, extent.name, extent.markSequence, ownEnd, extent.epochs);
                 extent.settledEnd = ownEnd;
                 if (changed) {
                     if (markedEnd > ownEnd) {
-                        own.force(); // or an old mark might outlive the bytes that it tells of
+                        // Otherwise an old mark could survive the bytes that it covers.
+                        own.force();
                     }
                     own.truncate(end);
                 }
@@ -606,11 +639,14 @@ final class LogRecovery implements Runnable {
         file = null;
     }
 
-    /** Those below the checkpoint's cut are durable, whichever copies old marks still tell of. */
+    /**
+     * Rewrites and forces the bytes that may not be durable. Bytes below the checkpoint's cut are
+     * durable, even if old marks still describe copies into that range.
+     */
     private void forceOwnBytes(StorageFile own, Extent extent, long end) throws IOException {
         boolean shorter = own.size() < end;
         if (shorter) {
-            own.truncate(end); // damaged: zeros stand for what is not there any more
+            own.truncate(end); // the file was shortened by damage: extend it with zeros
         }
         int durable = Math.max(forcedEnd, extent.coarseEnd);
         if (shorter || durable < ownEnd) {
@@ -618,7 +654,9 @@ final class LogRecovery implements Runnable {
         }
     }
 
-    /** Nobody knows whether the header of a file without own bytes is on the disk. */
+    /**
+     * Deletes a file that holds no batches, because it is unknown whether its header is durable.
+     */
     private void forgetFile(StorageFile own, Extent extent) throws IOException {
         own.close();
         files.delete(extent.name.path());

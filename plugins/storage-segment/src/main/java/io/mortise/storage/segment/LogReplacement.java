@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Replaces batches. The extents that the range lies in become one sealed extent: what they held
- * before the range, the new batches, what they held behind it. It is made aside and takes the first
- * one's name: that rename is the moment at which, over a crash, new stands for old, since recovery
- * passes over files whose offsets a sealed one before them covers. Under the log's reshape lock; no
- * other lock is held while bytes are copied.
+ * Replaces a range of batches. The extents that overlap the range are merged into one sealed
+ * extent, which holds their batches before the range, the new batches, and their batches after the
+ * range.
+ *
+ * <p>The merged extent is written to a temporary file and renamed to the first extent's name. That
+ * rename is the commit point, because recovery skips files whose offsets an earlier sealed file
+ * covers. Runs under the log's reshape lock; no other lock is held while bytes are copied.
  */
 final class LogReplacement {
     private static final String NEW = ExtentFile.DIRECTORY + "/replacement-";
@@ -37,7 +39,7 @@ final class LogReplacement {
         this.roundLock = roundLock;
     }
 
-    /** Refuses batches that are not whole, not in order or not within the range. */
+    /** Rejects batches that are incomplete, out of order or outside the range. */
     static void check(SegmentLog log, long from, long to, List<ByteBuffer> batches) {
         long next = from;
         for (ByteBuffer run : batches) {
@@ -56,17 +58,20 @@ final class LogReplacement {
                 throw new IllegalArgumentException(
                         "log "
                                 + log.name()
-                                + ": what is to replace "
+                                + ": the replacement for offsets "
                                 + from
                                 + " to "
                                 + to
-                                + " holds whole batches of that range in order up to "
+                                + " must be complete, ordered batches within that range, but is"
+                                + " valid only up to offset "
                                 + next);
             }
         }
     }
 
-    /** The extents that the range lies in; the last one must not be growing. */
+    /**
+     * Returns the extents that overlap the range. The last one must not receive further appends.
+     */
     static List<Extent> affected(SegmentLog log, long from, long to) {
         log.lock.lock();
         try {
@@ -78,7 +83,7 @@ final class LogReplacement {
         }
     }
 
-    /** Replaces; the extents hold the whole range. */
+    /** Replaces the range. The extents in {@code old} must cover all of it. */
     void replace(SegmentLog log, List<Extent> old, long from, long to, List<ByteBuffer> batches)
             throws IOException {
         Extent first = old.getFirst();
@@ -118,7 +123,9 @@ final class LogReplacement {
         var ignored = truncation.unnameReplaced(log);
     }
 
-    /** Nobody may open a file by a name that is about to mean another. */
+    /**
+     * Opens the old files before the rename, after which a name would refer to a different file.
+     */
     private void openAll(SegmentLog log, List<Extent> old) throws IOException {
         log.lock.lock();
         try {
@@ -151,7 +158,7 @@ final class LogReplacement {
         }
     }
 
-    /** Copies the batches from {@code from} to {@code to}, both boundaries. */
+    /** Copies the batches from offset {@code from} to {@code to}. Both are batch boundaries. */
     private void copy(SegmentLog log, Extent merged, SharedFile file, long from, long to)
             throws IOException {
         long next = from;
@@ -162,11 +169,11 @@ final class LogReplacement {
                     throw new IllegalArgumentException(
                             "log "
                                     + log.name()
-                                    + ": "
+                                    + ": offset "
                                     + from
                                     + " or "
                                     + to
-                                    + " is no boundary between batches");
+                                    + " is not at a batch boundary");
                 }
                 add(merged, file, bytes, slice.nextOffset());
                 next = slice.nextOffset();

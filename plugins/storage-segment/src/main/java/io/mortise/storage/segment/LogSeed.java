@@ -16,13 +16,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
 
-/** What checkpoint and commit log say of a log, before its own files are looked at. */
+/**
+ * The state of a log according to the checkpoint and the commit log, before recovery reads its
+ * extent files.
+ */
 final class LogSeed {
     /**
      * A data frame.
      *
-     * @param epoch of the last append in it
-     * @param batchEpoch that all its batches carry, or {@link EpochRuns#UNKNOWN}
+     * @param epoch the leader epoch of the last append in the frame
+     * @param batchEpoch the leader epoch that all its batches share, or {@link EpochRuns#UNKNOWN}
      */
     record Found(
             FrameFile file,
@@ -40,17 +43,18 @@ final class LogSeed {
     int leaderEpoch;
 
     /**
-     * What own files are trusted up to; none once a truncation below may have changed them since.
+     * The point up to which extent files are trusted. Reset if a later truncation below it may have
+     * changed them.
      */
     Cut cut;
 
     /**
-     * Where the log was cut last, if nothing shows that this came to its end: what is missing from
-     * there on is not damage.
+     * The offset of a truncation that is not known to have completed, or {@link Long#MAX_VALUE}.
+     * Data missing from this offset on does not count as damage.
      */
     long voidFrom = Long.MAX_VALUE;
 
-    /** By base offset. */
+    /** The log's data frames by base offset. */
     final TreeMap<Long, Found> frames = new TreeMap<>();
 
     LogSeed(long number, LogId id, long startOffset, Cut cut) {
@@ -60,7 +64,7 @@ final class LogSeed {
         this.cut = cut;
     }
 
-    /** A pack may hold more of the same batches than a frame of the commit log does. */
+    /** Adds a data frame, unless a pack holds a longer range with the same base offset. */
     void data(Found found) {
         Found old = frames.put(found.base, found);
         if (old != null && old.file instanceof PackFile && old.end > found.end) {
@@ -70,14 +74,14 @@ final class LogSeed {
     }
 
     /**
-     * The log was used after all cuts so far, which only one can be whose files and names are
-     * durable as they were cut.
+     * Records that the log was used after its truncations. This proves that they completed, because
+     * a log is used only once its truncated files and their names are durable.
      */
     void wentOn() {
         voidFrom = Long.MAX_VALUE;
     }
 
-    /** Frames before this moment are void from {@code end} on. */
+    /** Discards the data from offset {@code end} on in the frames that were added so far. */
     void truncate(long end) throws IOException {
         voidFrom = Math.min(voidFrom, end);
         frames.tailMap(end, true).clear();
@@ -90,13 +94,14 @@ final class LogSeed {
                 }
             }
         }
-        boolean kept = end >= cut.offset() && end > cut.extentBase(); // else its file may be gone
+        // Otherwise the file that the checkpoint's cut refers to may have been deleted.
+        boolean kept = end >= cut.offset() && end > cut.extentBase();
         cut = kept ? cut : Cut.NONE;
     }
 
     /**
-     * A frame whose batches were replaced may have no boundary at {@code end}; what is left of it
-     * is not used then.
+     * Returns the part of a frame before offset {@code end}. A frame whose batches were replaced
+     * may have no batch boundary there; the remaining part is then not used.
      */
     private Found shortened(Found found, long end) throws IOException {
         var walk = walkUpTo(found, end);
@@ -112,7 +117,10 @@ final class LogSeed {
                 found.maxTimestamp);
     }
 
-    /** Up to where frames follow each other from {@code from} on, but not past {@code limit}. */
+    /**
+     * Returns the offset at which the consecutive frames from {@code from} on end. Stops when it
+     * reaches {@code limit}.
+     */
     long framedEnd(long from, long limit) {
         long next = from;
         for (Found found = frames.get(from);
@@ -123,12 +131,15 @@ final class LogSeed {
         return next;
     }
 
-    /** Bytes of the frames from one offset to another, which follow each other. */
+    /** Returns the total size of the consecutive frames from offset {@code from} to {@code to}. */
     int framedBytes(long from, long to) {
         return frames.subMap(from, to).values().stream().mapToInt(Found::length).sum();
     }
 
-    /** Bytes of the frame's batches before {@code offset}, a boundary between two of them. */
+    /**
+     * Returns the size of the frame's batches before {@code offset}, which must be a boundary
+     * between two of them.
+     */
     int lengthUpTo(Found found, long offset) throws IOException {
         var walk = walkUpTo(found, offset);
         if (walk.offset() != offset || walk.position() == found.length) {
@@ -139,15 +150,15 @@ final class LogSeed {
                             + offset
                             + " in file '"
                             + found.file.shared().file().path()
-                            + "' near "
+                            + "' near position "
                             + found.filePosition);
         }
         return walk.position();
     }
 
     /**
-     * Stands at the last boundary at or before {@code offset}; where that is damaged, at the first
-     * good batch behind it or the end.
+     * Returns a walk at the last batch boundary at or before {@code offset}. If that part is
+     * damaged, the walk is at the next valid batch or at the end of the frame.
      */
     private static BatchWalk walkUpTo(Found found, long offset) throws IOException {
         StorageFile file = found.file.shared().file();
@@ -164,7 +175,9 @@ final class LogSeed {
         return walk;
     }
 
-    /** Whether the header here is good, or at least borne out by what follows. */
+    /**
+     * Returns true if the current batch is valid, or if the data that follows confirms its header.
+     */
     private static boolean isBelieved(Found found, BatchWalk walk) throws IOException {
         if (!walk.peek(found.length)) {
             return false;

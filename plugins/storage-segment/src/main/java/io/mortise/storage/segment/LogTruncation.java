@@ -14,9 +14,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Cuts the end of a log. A file that holds more than is kept is never cut in place: slices may be
- * lent from it, and what lies beyond the cut must not be met again. It is replaced by a copy of
- * what is kept. Under the round lock and the log's copy lock; nothing is staged.
+ * Truncates the end of a log. A file with data beyond the truncation point is replaced by a copy of
+ * the part that is kept. It is never truncated in place, because open slices may still read it, and
+ * recovery must not find the removed data. Runs under the round lock and the log's copy lock, with
+ * no staged data.
  */
 final class LogTruncation {
     private static final String NEW = ExtentFile.DIRECTORY + "/new";
@@ -25,7 +26,7 @@ final class LogTruncation {
     private final FileLayer files;
     private final LogReader reader;
 
-    /** Whether what was deleted or renamed since the engine began is durable. */
+    /** True if all deletions and renames of extent files since startup are durable. */
     private volatile boolean namesForced = true;
 
     LogTruncation(FileLayer files, LogReader reader) {
@@ -33,7 +34,10 @@ final class LogTruncation {
         this.reader = reader;
     }
 
-    /** Where the log will end when it is cut at {@code offset}: there, or where a batch begins. */
+    /**
+     * Returns the log's end offset after a truncation at {@code offset}: that offset, or the base
+     * offset of the batch that contains it.
+     */
     long endAfter(SegmentLog log, long offset) throws IOException {
         int last = log.extents.size() - 1;
         while (last > 0 && log.extents.get(last).baseOffset() >= offset) {
@@ -43,7 +47,7 @@ final class LogTruncation {
         return extent.endOffset > offset ? placeOf(log, extent, offset).offset() : extent.endOffset;
     }
 
-    /** Drops what lies past {@code offset}. */
+    /** Removes the batches from {@code offset} on. */
     void cut(SegmentLog log, long offset) throws IOException {
         boolean names = unnameReplaced(log);
         while (log.extents.size() > 1 && log.active().baseOffset() >= offset) {
@@ -84,7 +88,7 @@ final class LogTruncation {
         }
     }
 
-    /** Writes anew the files of which nobody knows, after a failure, what is on the disk. */
+    /** Rewrites the files whose content on disk is unknown after a failure. */
     void rewrite(SegmentLog log) throws IOException {
         for (int i = 0; i < log.extents.size(); i++) {
             Extent extent = log.extents.get(i);
@@ -97,7 +101,7 @@ final class LogTruncation {
         forceNames(log);
     }
 
-    /** Makes durable which files the log's extents have. */
+    /** Makes the names of the log's extent files durable. */
     void forceNames(SegmentLog log) throws IOException {
         forceNames();
         log.lock.lock();
@@ -109,7 +113,7 @@ final class LogTruncation {
         }
     }
 
-    /** Makes durable what was deleted or renamed, of whichever log. */
+    /** Makes the deletions and renames of all logs' extent files durable. */
     void forceNames() throws IOException {
         namesForced = true;
         try {
@@ -120,16 +124,16 @@ final class LogTruncation {
         }
     }
 
-    /** Whether no file that was taken away can come back. */
+    /** Returns true if no deleted or replaced file can reappear after a crash. */
     boolean namesForced() {
         return namesForced;
     }
 
     /**
-     * Deletes the names of extents that were replaced by one before them. They must be gone before
-     * that one is cut, since it would no longer cover them.
+     * Deletes the files of extents that were merged into an earlier extent. They must be deleted
+     * before that extent is truncated, because it would then no longer cover them.
      *
-     * @return whether there were any
+     * @return true if any file was deleted
      */
     boolean unnameReplaced(SegmentLog log) throws IOException {
         boolean any = false;
@@ -144,7 +148,7 @@ final class LogTruncation {
         return any;
     }
 
-    /** Deletes whatever there is of a log that could not be recovered. */
+    /** Deletes all extent files of a log that could not be recovered. */
     void deleteAll(long number) throws IOException {
         for (String file : files.list(ExtentFile.DIRECTORY)) {
             Name name = Name.parse(file);
@@ -154,7 +158,9 @@ final class LogTruncation {
         }
     }
 
-    /** Takes an extent away; returns whether a name was deleted, which the caller makes durable. */
+    /**
+     * Removes an extent. Returns true if a file was deleted; the caller then forces the directory.
+     */
     boolean drop(SegmentLog log, int index) throws IOException {
         Extent extent = log.extents.get(index);
         boolean named = extent.named;
@@ -173,27 +179,31 @@ final class LogTruncation {
         return named;
     }
 
-    /** Where the log can end so that it holds nothing from {@code offset} on. */
+    /**
+     * Returns the last place at which the log can end without holding a record at or after {@code
+     * offset}.
+     */
     private Place placeOf(SegmentLog log, Extent extent, long offset) throws IOException {
         var place = new Place(extent.baseOffset(), 0);
         SparseIndex index = extent.index(log, files);
         if (offset > place.offset() && index.count > 0) {
             int entry = index.floor(offset);
-            if (index.offsets[entry] <= offset) { // else offset lies in a gap before the first
+            if (index.offsets[entry] <= offset) {
+                // Otherwise the offset is in a gap before the first batch.
                 place = new Place(index.offsets[entry], index.positions[entry]);
             }
         }
         while (place.offset() < offset) {
             Place next = step(log, extent, place, offset);
             if (next.equals(place)) {
-                return place; // a batch crosses the offset
+                return place; // a batch spans the offset
             }
             place = next;
         }
         return place;
     }
 
-    /** Goes on by the batches that end at or before {@code offset}, damaged ones too. */
+    /** Advances over batches that end at or before {@code offset}, including damaged ones. */
     private Place step(SegmentLog log, Extent extent, Place place, long offset) throws IOException {
         try (LogSlice slice = reader.readRaw(log, place.offset(), offset, STEP)) {
             ByteBuffer bytes = Bytes.of(slice);
@@ -204,14 +214,17 @@ final class LogTruncation {
             long next =
                     at < bytes.limit()
                             ? BatchHeader.baseOffset(bytes, at)
-                            : Math.min(offset, slice.nextOffset()); // offset may lie in a gap
+                            : Math.min(offset, slice.nextOffset()); // the offset may be in a gap
             return known(extent, new Place(next, place.position() + at));
         } catch (DamagedBytes damaged) {
             return new Place(Math.min(offset, damaged.nextOffset()), damaged.nextPosition());
         }
     }
 
-    /** A piece whose batches are damaged may have bytes behind the last good one. */
+    /**
+     * Corrects the position if a piece starts at the place's offset, because a damaged piece before
+     * it may have bytes after its last valid batch.
+     */
     private static Place known(Extent extent, Place place) {
         int next = extent.overlay.firstEndingAfter(place.offset());
         boolean begins =
@@ -219,7 +232,7 @@ final class LogTruncation {
         return begins ? new Place(place.offset(), extent.overlay.get(next).position()) : place;
     }
 
-    /** Forgets the end of an extent that has nothing of it in its own file. */
+    /** Truncates an extent in memory only. None of the removed part may be in its file. */
     private static void trim(SegmentLog log, Extent extent, Place place) throws IOException {
         int position = place.position();
         log.lock.lock();
@@ -255,8 +268,8 @@ final class LogTruncation {
     }
 
     /**
-     * Puts a sealed copy of what lies before {@code place} in the place of an extent's file; a
-     * plain extent without a file if that is nothing.
+     * Replaces an extent's file with a sealed copy of the part before {@code place}. If that part
+     * is empty, the result is an unsealed extent without a file.
      */
     private void replace(SegmentLog log, int index, Place place) throws IOException {
         Extent extent = log.extents.get(index);

@@ -12,10 +12,10 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Damaged bytes of the commit log between two frames that pass.
+ * A damaged range of the commit log between two valid frames.
  *
- * @param from where they begin
- * @param to where the next frame begins
+ * @param from the position at which the range starts
+ * @param to the position of the next valid frame
  */
 record LostFrames(CommitFile file, long from, long to) {
     boolean isBefore(Found found) {
@@ -29,7 +29,8 @@ record LostFrames(CommitFile file, long from, long to) {
     }
 
     /**
-     * Whether they are one frame with good batches of that range, of which only the header is not.
+     * Returns true if the range is a single frame in which only the header is damaged, and whose
+     * batches have exactly the given offsets.
      */
     boolean holds(long base, long end) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, to - from - Frame.SIZE));
@@ -38,14 +39,14 @@ record LostFrames(CommitFile file, long from, long to) {
     }
 
     /**
-     * As a frame of one log, whose bytes are not told from those of others: one of them stands for
-     * all, so that nobody ever finds another log's batches there.
+     * Returns a placeholder frame for offsets whose bytes cannot be separated from those of other
+     * logs. It is one byte long, so that a reader never finds another log's batches in it.
      */
     Found asPartOf(long base, long end) {
         return new Found(file, from, 1, base, end, 0, EpochRuns.UNKNOWN, -1);
     }
 
-    /** As the frame that it must have been; readers refuse what it holds. */
+    /** Returns the range as a single data frame. Reads of its damaged batches fail. */
     Found asFrame(long base, long end, int batchEpoch) {
         int length = (int) (to - from - Frame.SIZE);
         return new Found(file, from + Frame.SIZE, length, base, end, 0, batchEpoch, -1);

@@ -5,15 +5,15 @@ package io.mortise.storage.segment;
 import io.mortise.storage.segment.file.FrameFile;
 
 /**
- * The ranges of an extent whose truth is in files that logs share: in the commit log, until a copy
- * elsewhere is forced, or in packs. In order of position. Guarded by the log's lock.
+ * The ranges of an extent that are read from shared files: from the commit log until a copy is
+ * forced, or from packs. Ordered by position. Guarded by the log's lock.
  */
 final class Overlay {
     /**
-     * What lies in one frame, or a part of it.
+     * The batches of one frame, or of a part of one.
      *
-     * @param position in the extent
-     * @param filePosition of the first batch in the file
+     * @param position the position in the extent
+     * @param filePosition the position of the first batch in the shared file
      */
     record Piece(
             int position, int length, long base, long end, FrameFile file, long filePosition) {}
@@ -65,7 +65,7 @@ final class Overlay {
         }
     }
 
-    /** Puts one piece in the place of {@code count} that it holds the batches of. */
+    /** Replaces {@code count} pieces with one piece that holds the same batches. */
     void replace(int index, int count, Piece piece) {
         piece.file.hold(piece.length);
         int at = head + index;
@@ -78,7 +78,10 @@ final class Overlay {
         tail -= count - 1;
     }
 
-    /** Index of the first piece that ends past {@code offset}; {@link #count} if none does. */
+    /**
+     * Returns the index of the first piece that ends after {@code offset}, or {@link #count} if
+     * there is none.
+     */
     int firstEndingAfter(long offset) {
         int low = 0;
         int high = count();
@@ -93,7 +96,7 @@ final class Overlay {
         return low;
     }
 
-    /** Bytes of all pieces. */
+    /** Returns the total size of all pieces in bytes. */
     int bytes() {
         int bytes = 0;
         for (int i = head; i < tail; i++) {

@@ -15,14 +15,14 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * Where a read may look in an extent's own file, taken under the log's lock. Block {@code i} begins
- * at {@code positions[i]} with {@code offsets[i]}; it is the extent's block {@code firstBlock + i},
- * where {@code whole[i]} says that all of it lies here. The last of {@code offsets} is that behind
- * the last block, where that is whole.
+ * A snapshot, taken under the log's lock, of the blocks of an extent file that a read may use.
+ * Block {@code i} starts at {@code positions[i]} with offset {@code offsets[i]}, and is block
+ * {@code firstBlock + i} of the extent. {@code whole[i]} is true if the range contains the entire
+ * block. If the last block is whole, the last element of {@code offsets} is the offset after it.
  *
- * @param file retained
- * @param epochs of the batches, where no block's CRC covers them
- * @param end of the last block
+ * @param file the extent's file, retained
+ * @param epochs the batches' leader epochs, if no block CRC covers them
+ * @param end the end position of the last block
  */
 record OwnRange(
         Extent extent,
@@ -38,9 +38,9 @@ record OwnRange(
         int end) {
 
     /**
-     * The blocks from the one that holds {@code offset}.
+     * Returns the range that starts with the block that holds {@code offset}.
      *
-     * @param nextPiece index of the first overlay piece past {@code offset}
+     * @param nextPiece the index of the first overlay piece after {@code offset}
      */
     static OwnRange of(
             SegmentLog log,
@@ -102,14 +102,12 @@ record OwnRange(
                 rangeEnd);
     }
 
-    /**
-     * The first block that begins past what the read wants, or the last of the range: the read may
-     * end in it.
-     */
+    /** Returns the last block that the read may need, given its limits and the end of the range. */
     private static int lastBlock(
             SparseIndex index, int first, long limit, int position, int maxBytes, int end) {
         int block = first;
-        // the wanted batch may begin at the end of the first block: that block does not count
+        // The requested batch may start at the end of the first block, so that block does not count
+        // towards maxBytes.
         int from = first + 1 < index.count ? index.positions[first + 1] : position;
         while (block + 1 < index.count
                 && index.positions[block + 1] < end
@@ -128,7 +126,7 @@ record OwnRange(
         return seal == null ? Long.MAX_VALUE : seal.endOffset();
     }
 
-    /** Has every block be checked, whether or not it passed before. */
+    /** Marks every block as unverified, so that the read checks it again. */
     void trustNothing() {
         Arrays.fill(verified, false);
     }

@@ -10,9 +10,9 @@ import io.mortise.storage.segment.file.ExtentFile.Seal;
 import java.io.IOException;
 
 /**
- * Finds in an own file where a slice begins and ends, and checks what it covers: a block that was
- * checked before is stepped over, any other has each batch checked (or all at once by the block's
- * CRC, if the extent is sealed).
+ * Finds the start and end of a slice in an extent file, and verifies the bytes in it. Blocks that
+ * were verified earlier are skipped. Other blocks are verified batch by batch, or by the block's
+ * CRC if the extent is sealed.
  */
 final class OwnScan {
     private final SegmentLog log;
@@ -65,7 +65,10 @@ final class OwnScan {
         }
     }
 
-    /** Where to read on if nothing was found: only a sealed extent has gaps. */
+    /**
+     * Returns the offset at which to continue if no batch was found. Only sealed extents have
+     * offset gaps.
+     */
     long afterGap() {
         Seal seal = range.extent().seal;
         boolean left = done || seal == null || range.end() < seal.size();
@@ -92,7 +95,8 @@ final class OwnScan {
     }
 
     /**
-     * Sealed extents have a CRC for each block, which covers what the batches' own CRCs leave out.
+     * Returns true if the extent is sealed and the block passes its CRC, which also covers the
+     * fields that batch CRCs omit.
      */
     private boolean passesAsWhole(int block, int end) throws IOException {
         int[] crcs = range.crcs();
@@ -115,7 +119,10 @@ final class OwnScan {
         return false;
     }
 
-    /** Whether it is not a batch that fails, but what batches do not check. */
+    /**
+     * Returns true if all batches of the block pass their CRCs, which means that any damage is in
+     * fields that those CRCs omit.
+     */
     private boolean batchesPass(int block, int end) throws IOException {
         boolean pass = true;
         while (pass && walk.position() < end) {
@@ -133,8 +140,9 @@ final class OwnScan {
     }
 
     /**
-     * Takes a checked block without looking at its batches, if the slice has begun and has room;
-     * ends the slice before one that it has no room for.
+     * Adds a verified block without reading its batches, if the slice has started and has room for
+     * it. Ends the slice if it has no room. Returns false if the block must be scanned batch by
+     * batch.
      */
     private boolean takeWhole(int block, int end) {
         boolean room = end - from <= maxBytes;
@@ -149,7 +157,7 @@ final class OwnScan {
         return true;
     }
 
-    /** Looks at one batch; returns whether it is good. */
+    /** Processes one batch. Returns false if it is damaged. */
     private boolean batch(int end, boolean checked) throws IOException {
         boolean sane = range.crcs() == null ? walk.peek(end) : walk.peekPastGap(end);
         if (sane && walk.lastOffset() >= offset && stopsBefore()) {
@@ -177,7 +185,8 @@ final class OwnScan {
     }
 
     /**
-     * Goes on behind damaged bytes, unless what is wanted lies in them or was found before them.
+     * Handles damaged bytes. Ends the slice if it already has batches, throws if the requested
+     * offset is in the damaged range, and otherwise skips the range.
      */
     private void passDamage(int end) throws IOException {
         done = length() > 0;
@@ -186,7 +195,8 @@ final class OwnScan {
         }
         long bad = walk.offset();
         int position = walk.position();
-        Place known = nextKnown(end - 1); // a good batch past it was cut off
+        // A valid batch beyond this place was removed by a truncation.
+        Place known = nextKnown(end - 1);
         var file = range.file().file();
         long below = known.offset();
         boolean found =

@@ -20,19 +20,22 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * All packs. One lives until no log holds a piece of it and a checkpoint that does not name it is
- * durable. Under the lock of {@link Background} once the engine is open.
+ * Manages the engine's packs. A pack is deleted once no log references it and a checkpoint that
+ * does not list it is durable. Guarded by the lock of {@link Background} once the engine is open.
  *
- * <p>To a log a piece of a pack is the same as a piece of the commit log, an entry of its overlay:
- * reading, cutting, replacing and copying are one code for both. Which frames are live is in the
- * checkpoint alone. A directory in each pack would say what was live when the pack was made, and
- * what was cut since then would come back once the commit file that says so is released. A sealed
- * extent for each log inside a pack would cost an index and a trailer for some hundred bytes of
- * batches. A log that gets an own file takes its packed part along: otherwise large logs would keep
- * many packs alive.
+ * <p>A log treats a piece of a pack like a piece of the commit log, as an entry in its overlay, so
+ * reading, truncating, replacing and copying use the same code for both. When a log gets an extent
+ * file, its packed data is moved there; otherwise large logs would keep many packs alive.
+ *
+ * <p>Only the checkpoint records which frames are live. A directory in each pack would list the
+ * frames that were live when the pack was written, so data truncated since then would reappear once
+ * the commit file that records the truncation is released. A sealed extent per log inside a pack
+ * would need an index and a trailer for a few hundred bytes of batches.
  */
 final class Packs {
-    /** So many packs of less than half the size are rewritten as one. */
+    /**
+     * The maximum number of packs below half the target size. If there are more, they are merged.
+     */
     private static final int GREATEST_SMALL = 8;
 
     private final FileLayer files;
@@ -41,7 +44,7 @@ final class Packs {
     private final DamageLog damage;
     private final TreeMap<Long, PackFile> packs = new TreeMap<>();
 
-    /** Those that the checkpoint that is being written does not name. */
+    /** The packs that the checkpoint in progress does not list. */
     private List<PackFile> unneeded = List.of();
 
     private long nextNumber = 1;
@@ -53,7 +56,7 @@ final class Packs {
         this.damage = damage;
     }
 
-    /** Opens those that a checkpoint names and deletes all others. */
+    /** Opens the packs that the checkpoint lists, and deletes all others. */
     void open(Checkpoint checkpoint) throws IOException {
         files.createDirectories(PackFile.DIRECTORY);
         var named = new HashSet<Long>();
@@ -79,7 +82,7 @@ final class Packs {
             pack.check();
         } catch (CorruptLogException corrupt) {
             String path = PackFile.path(number);
-            String problem = corrupt.getMessage() + "; what is good in it is served";
+            String problem = corrupt.getMessage() + "; its intact batches are still served";
             damage.found(new StorageProblem(null, path, -1, -1, problem, DamageLog.REMEDY));
         } catch (IOException refused) {
             pack.shared().release();
@@ -88,7 +91,7 @@ final class Packs {
         return pack;
     }
 
-    /** As the frame that it is. */
+    /** Converts a packed range from the checkpoint into a data frame. */
     Found found(Packed packed) {
         PackFile pack = packs.get(packed.pack());
         if (pack == null) {
@@ -105,24 +108,24 @@ final class Packs {
                 packed.maxTimestampMillis());
     }
 
-    /** Begins a pack. */
+    /** Starts a new pack. */
     PackWriter begin() throws IOException {
         return new PackWriter(files, nextNumber++, random.nextLong());
     }
 
-    /** Size at which a pack is ended. */
+    /** Returns the size in bytes at which a pack is finished. */
     long packBytes() {
         return packBytes;
     }
 
-    /** One more, which is durable. */
+    /** Registers a new pack, which must be durable. */
     void add(PackFile pack) {
         packs.put(pack.number(), pack);
     }
 
     /**
-     * Packs that are to be rewritten: dead by half, or small and many; as many as give about one
-     * new pack.
+     * Returns the packs to rewrite: those that are more than half dead, and the small ones if there
+     * are many. Their live data fills at most about one new pack.
      */
     Set<PackFile> toRewrite() {
         var chosen = new HashSet<PackFile>();
@@ -148,12 +151,15 @@ final class Packs {
         return chosen;
     }
 
-    /** A checkpoint is being made: what no log holds it does not name, nor will any later one. */
+    /**
+     * Records the packs that no log references when a checkpoint is taken. Neither that checkpoint
+     * nor a later one lists them.
+     */
     void noteUnneeded() {
         unneeded = packs.values().stream().filter(pack -> pack.liveBytes() == 0).toList();
     }
 
-    /** The checkpoint is durable. */
+    /** Deletes the unreferenced packs. Called once the checkpoint is durable. */
     void release() throws IOException {
         List<PackFile> gone = unneeded;
         unneeded = List.of();

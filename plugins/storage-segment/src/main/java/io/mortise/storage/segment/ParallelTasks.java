@@ -12,8 +12,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * Runs independent tasks on the calling thread and on the scheduler's. It waits for no thread that
- * has not begun, so it also ends where the scheduler runs nothing meanwhile, as in a simulation.
+ * Runs independent tasks on the calling thread and on scheduler threads. The caller waits only for
+ * threads that have started, so the tasks also complete if the scheduler runs nothing in the
+ * meantime, as in a simulation.
  */
 final class ParallelTasks {
     private final Queue<Runnable> left;
@@ -28,10 +29,10 @@ final class ParallelTasks {
     }
 
     /**
-     * Returns when all have run. If one throws, no more are begun, and it is thrown here once those
-     * under way have ended.
+     * Runs all tasks and returns when they have finished. If a task throws, no further tasks are
+     * started, and the exception is rethrown once the running tasks have finished.
      *
-     * @param moreThreads beside the caller's
+     * @param moreThreads the number of threads to use in addition to the caller's
      */
     static void run(List<? extends Runnable> tasks, Scheduler scheduler, int moreThreads) {
         var all = new ParallelTasks(tasks);

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Reads what a log has in a shared file, to be written elsewhere. Of one thread at a time. */
+/** Reads a log's pieces from shared files so that they can be copied. Not thread-safe. */
 final class PieceReader {
     private final DamageLog damage;
     private final CRC32C crc = new CRC32C();
@@ -20,8 +20,8 @@ final class PieceReader {
     }
 
     /**
-     * Adds the piece's bytes to the buffer. Damaged ones are copied as they are: readers find them
-     * where they would have been, and refuse them.
+     * Appends the piece's bytes to the buffer. Damaged bytes are reported and copied unchanged, so
+     * that reads of the same offsets still fail in the copy.
      */
     void read(SegmentLog log, Piece piece, ByteBuffer buffer) throws IOException {
         StorageFile shared = piece.file().shared().file();
@@ -40,9 +40,9 @@ final class PieceReader {
                             + piece.base()
                             + " and "
                             + piece.end()
-                            + " fails its check in file '"
+                            + " fails its integrity check in file '"
                             + shared.path()
-                            + "' near "
+                            + "' near position "
                             + piece.filePosition();
             damage.found(
                     new StorageProblem(

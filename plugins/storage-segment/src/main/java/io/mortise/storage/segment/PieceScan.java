@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Reads and checks what lies in shared files, from the batch that holds an offset on. */
+/**
+ * Reads and verifies batches in shared files, starting with the batch that holds a given offset.
+ */
 final class PieceScan {
     private final SegmentLog log;
     private final EpochRuns epochs;
@@ -34,7 +36,7 @@ final class PieceScan {
         this.maxBytes = maxBytes;
     }
 
-    /** The first piece holds the offset, the others follow it. */
+    /** Reads the slice from adjacent pieces, the first of which holds the requested offset. */
     LogSlice run(List<Piece> pieces) throws IOException {
         int bytes = 0;
         for (Piece piece : pieces) {
@@ -95,7 +97,10 @@ final class PieceScan {
         next = BatchHeader.lastOffset(bytes, at) + 1;
     }
 
-    /** Where to go on behind damage, unless what is wanted lies in it or was found before it. */
+    /**
+     * Handles damaged bytes and returns the index at which to continue. Ends the slice if it
+     * already has batches, and throws if the requested offset is in the damaged range.
+     */
     private int damaged(Piece piece, ByteBuffer bytes, int start, int at, long bad)
             throws DamagedBytes {
         done = from >= 0;

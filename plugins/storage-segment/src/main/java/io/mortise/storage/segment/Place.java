@@ -5,7 +5,7 @@ package io.mortise.storage.segment;
 /**
  * A boundary between batches of an extent.
  *
- * @param offset of the batch behind it
- * @param position in the extent
+ * @param offset the base offset of the batch after the boundary
+ * @param position the position in the extent
  */
 record Place(long offset, int position) {}

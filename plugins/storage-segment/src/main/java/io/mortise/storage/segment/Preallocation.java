@@ -20,25 +20,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Writes zeros aside of the writer, before it needs them: the next file of the commit log, and
- * further on in the own files of logs with large DISK rounds. One task at a time, apart from {@link
- * Background}, whose steps may take longer than the writer has room for.
+ * Fills files with zeros in the background, before the writer needs the space: the next commit
+ * file, and the extent files of logs with large DISK rounds. One task runs at a time. It is
+ * separate from {@link Background}, whose steps may take longer than the writer's remaining space
+ * lasts.
  *
- * <p>Forcing a file that grows also forces a change of metadata, which takes about twice as long as
- * overwriting zeros. Zeros that the writer wrote itself would hold up all logs of the disk. They
- * are written in pieces of 1 MB that are forced here, so that a round's force does not carry them.
- * A force here may be the one that is told of a failure which took a round's bytes with it, so it
- * is noted under a lock of the extent, and a round looks there after its own force.
+ * <p>Forcing a growing file also forces its metadata, which takes about twice as long as
+ * overwriting zeros. If the writer wrote the zeros itself, it would delay all logs on the disk.
+ * Zeros are written and forced here in steps of 1 MB, so that a round's force does not include
+ * them. The operating system may report the loss of a round's bytes to such a force instead of to
+ * the round. The failure is therefore recorded under a lock of the extent, and a round checks for
+ * it after its own force.
  *
- * <p>Files of the commit log are used again, extents are not: slices lend regions of an extent and
- * outlive it, so each file would need a count of its readers, and a pool helps only where retention
- * deletes as fast as producers write. Nor is an extent a row of files that double in size: each
- * would need an index and a trailer, and retention would go in uneven steps.
+ * <p>Commit files are recycled, but extent files are not. Slices refer to regions of an extent and
+ * outlive it, so each file would need a count of its readers, and a pool helps only if retention
+ * deletes as fast as producers write. An extent is also not a series of files of doubling size,
+ * because each would need an index and a trailer, and retention would proceed in uneven steps.
  */
 final class Preallocation {
     private static final Logger LOG = LoggerFactory.getLogger(Preallocation.class);
 
-    /** What is made ahead must not bring the disk to the reserve. */
+    /** The free space that must remain above the disk reserve for preallocation to run. */
     private static final long MARGIN = 16 << 20;
 
     private final FileLayer files;
@@ -67,14 +69,17 @@ final class Preallocation {
         this.metrics = metrics;
     }
 
-    /** Something was written to the commit log. */
+    /**
+     * Schedules the preparation of the next commit file if it is needed. Called after writes to the
+     * commit log.
+     */
     void look() {
         if (commit.nextWanted()) {
             schedule();
         }
     }
 
-    /** The own file of a log needs more room soon. */
+    /** Schedules preallocation for a log whose extent file will soon run out of space. */
     void wants(SegmentLog log) {
         if (wanting.put(log.number, log) == null) {
             schedule();
@@ -104,7 +109,10 @@ final class Preallocation {
         }
     }
 
-    /** Nothing reshapes the log meanwhile. A force that fails fails the log, as any does. */
+    /**
+     * Preallocates space in the log's active extent file. The copy lock keeps the extents from
+     * being changed meanwhile. Like any failed force, a failed force here marks the log as failed.
+     */
     private void extend(SegmentLog log) {
         log.copyLock.lock();
         try {
@@ -131,7 +139,10 @@ final class Preallocation {
                 file.release();
             }
         } catch (IOException failure) {
-            LOG.warn("Log {} gets no room ahead: {}", log.name(), failure.getMessage());
+            LOG.warn(
+                    "Cannot preallocate disk space for log {}: {}; check the disk",
+                    log.name(),
+                    failure.getMessage());
         } finally {
             log.copyLock.unlock();
         }
@@ -188,8 +199,8 @@ final class Preallocation {
             return CommitFile.create(files, order.number(), order.salt(), order.bytes());
         } catch (IOException failure) {
             LOG.warn(
-                    "File '{}' cannot be made ahead: {}; the present one grows instead; check the"
-                            + " disk",
+                    "Cannot preallocate commit log file '{}': {}. The current file grows instead;"
+                            + " check the disk",
                     CommitFile.path(order.number()),
                     failure.getMessage());
             deleteName(order.number());
@@ -200,7 +211,10 @@ final class Preallocation {
         }
     }
 
-    /** Files that hold nothing that is needed; what cannot be deleted now a restart passes over. */
+    /**
+     * Deletes commit files that are no longer needed. Recovery skips any that cannot be deleted
+     * now.
+     */
     void delete(List<CommitFile> gone) {
         if (gone.isEmpty()) {
             return;
@@ -213,8 +227,8 @@ final class Preallocation {
             files.forceDirectory(CommitFile.DIRECTORY);
         } catch (IOException failure) {
             LOG.warn(
-                    "Directory '{}' cannot be forced: {}; files that are not needed may come back,"
-                            + " and a restart passes over them; check the disk",
+                    "Cannot force directory '{}': {}. Deleted files may reappear after a crash, and"
+                            + " recovery will ignore them; check the disk",
                     CommitFile.DIRECTORY,
                     failure.getMessage());
         }
@@ -226,13 +240,14 @@ final class Preallocation {
             files.delete(path);
         } catch (IOException failure) {
             LOG.warn(
-                    "File '{}' is not needed and cannot be deleted: {}; the next start does it",
+                    "Cannot delete unused commit log file '{}': {}. It will be deleted at the next"
+                            + " start",
                     path,
                     failure.getMessage());
         }
     }
 
-    /** Returns when nothing is being made and nothing will be. */
+    /** Stops preallocation, and waits for a running task to finish. */
     void stop() {
         running.lock();
         try {

@@ -10,11 +10,16 @@ import io.mortise.storage.segment.file.SharedFile;
 
 import org.jspecify.annotations.Nullable;
 
-/** Reads that the index alone answers: whole blocks of an open own file that were all checked. */
+/**
+ * Serves reads from the index alone, without file I/O. This is possible for whole, verified blocks
+ * of an open extent file.
+ */
 final class ReadyBlocks {
     private ReadyBlocks() {}
 
-    /** Null if the lock is held, or if it takes a look into a file. Never waits. */
+    /**
+     * Reads without blocking. Returns null if the log's lock is held or the read needs file I/O.
+     */
     static @Nullable LogSlice read(SegmentLog log, long offset, long limit, int maxBytes) {
         if (!log.lock.tryLock()) {
             return null;
@@ -49,7 +54,8 @@ final class ReadyBlocks {
                 break;
             }
             if (!extent.verified.get(block)) {
-                return null; // with more than what is ready, which may be little
+                // A blocking read returns more than the verified part, which may be small.
+                return null;
             }
             to = end;
             next = behind;
@@ -60,7 +66,10 @@ final class ReadyBlocks {
                         offset, next, file.retain(), (long) ExtentFile.DATA + from, to - from);
     }
 
-    /** Up to where the bytes from a position on are the own file's; that position if none are. */
+    /**
+     * Returns the end of the bytes from {@code position} on that are stored in the extent file, or
+     * {@code position} if there are none.
+     */
     private static int ownEnd(SegmentLog log, Extent extent, long offset, int position) {
         Overlay overlay = extent.overlay;
         int piece = overlay.firstEndingAfter(offset);

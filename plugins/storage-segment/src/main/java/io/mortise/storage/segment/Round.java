@@ -19,9 +19,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * What the writer gathers between two forces: which logs have appended, what is staged, what is
- * written and not yet forced. {@link #lock} is the engine's round lock: whoever changes a log
- * otherwise takes it too, so such a change falls between writes.
+ * The state of the writer between two forces: the logs that have appended, their staged data, and
+ * the data that is written but not yet forced. {@link #lock} is the engine's round lock. Every
+ * other change to a log also takes it, and so happens between writes.
  */
 final class Round {
     final ReentrantLock lock;
@@ -33,18 +33,24 @@ final class Round {
     private final StagingPool pool;
     private final DiskReserve reserve;
 
-    /** Own bytes written since {@link #ownBytes} was asked. Under the lock. */
+    /**
+     * The bytes written to extent files since the last call of {@link #takeOwnBytes}. Guarded by
+     * the round lock.
+     */
     private long ownBytes;
 
-    /** Logs that have appended since their last flush or force, whichever their level asks for. */
+    /**
+     * The logs that have appended since their last flush or force, whichever their durability
+     * requires.
+     */
     private final ArrayList<SegmentLog> logs = new ArrayList<>();
 
-    /** Logs whose level was raised to DISK while they had bytes that are not forced. */
+    /** The logs whose durability was raised to DISK while they had unforced bytes. */
     private final ArrayList<SegmentLog> raised = new ArrayList<>();
 
     private final ArrayList<Chunk> frames = new ArrayList<>();
 
-    /** Own bytes that no mark tells of yet. */
+    /** The extents with written bytes that no mark covers yet. */
     private final ArrayList<Unmarked> unmarked = new ArrayList<>();
 
     private final Consumer<SegmentLog> ended;
@@ -53,10 +59,10 @@ final class Round {
     private record Unmarked(SegmentLog log, Extent extent) {}
 
     /**
-     * Begins.
+     * Creates the round state of an engine.
      *
-     * @param ended told of each log whose round is over
-     * @param cramped told of each log whose own file needs more room soon
+     * @param ended called for each log whose round has ended
+     * @param cramped called for each log whose extent file will soon run out of preallocated space
      */
     Round(
             ReentrantLock lock,
@@ -80,7 +86,8 @@ final class Round {
     /** Appends to a log. Writer thread. */
     void append(SegmentLog log, int epoch, long base, long end, ByteBuffer batches)
             throws IOException {
-        // Other threads flush too, and would take a chunk that is staged meanwhile for written.
+        // Other threads also flush. Without the lock, they would treat a chunk that is staged
+        // during their flush as written.
         lock.lock();
         try {
             appendLocked(log, epoch, base, end, batches);
@@ -96,7 +103,7 @@ final class Round {
         enlist(log);
         requireRoom(log, bytes);
         if (pool.full()) {
-            flush(); // fails this log too if it fails
+            flush(); // a failure also marks this log as failed
             enlist(log);
         }
         if (bytes >= settings.ownRoundBytes()) {
@@ -117,13 +124,14 @@ final class Round {
         try {
             reserve.require(log, bytes);
         } catch (IOException full) {
-            // What was taken before is kept: nothing has to be cut and copied for lack of room.
+            // Complete the earlier appends, so that a full disk never requires truncating and
+            // copying a log.
             force();
             throw full;
         }
     }
 
-    /** Own bytes written since this was asked last. */
+    /** Returns the bytes written to extent files since the last call. */
     long takeOwnBytes() {
         lock.lock();
         try {
@@ -146,7 +154,7 @@ final class Round {
         logs.add(log);
     }
 
-    /** Large appends are not copied: they are written from the caller's buffer. */
+    /** Writes a large append to the extent file directly from the caller's buffer. */
     private void appendOwn(SegmentLog log, int epoch, long base, long end, ByteBuffer batches)
             throws IOException {
         try {
@@ -164,7 +172,8 @@ final class Round {
             try {
                 extent = log.extentFor(batches.remaining());
                 position = extent.size;
-                extent.noteEpochs(batches, position); // a mark may tell of them from now on
+                // From now on, a mark may cover these batches.
+                extent.noteEpochs(batches, position);
             } finally {
                 log.lock.unlock();
             }
@@ -183,7 +192,7 @@ final class Round {
         }
     }
 
-    /** Writes everything that is staged. A round of logs that ask for less than DISK ends here. */
+    /** Writes all staged data. This ends the round for logs with a durability below DISK. */
     void flush() throws IOException {
         lock.lock();
         try {
@@ -200,8 +209,8 @@ final class Round {
     }
 
     /**
-     * A log that failed in the background has lost what it had in this round: the round cannot
-     * succeed.
+     * Fails the round if one of its logs has failed in the background, because that log has lost
+     * its data of this round.
      */
     private static void requireHealthy(List<SegmentLog> round) throws IOException {
         for (int i = 0; i < round.size(); i++) {
@@ -209,14 +218,14 @@ final class Round {
         }
     }
 
-    /** Writes what one log has staged. Under the round lock. */
+    /** Writes the staged data of one log. Called under the round lock. */
     void flush(SegmentLog log) throws IOException {
         if (!log.staged.isEmpty()) {
             writeStaged(List.of(log));
         }
     }
 
-    /** Makes everything appended to logs of level DISK durable, which ends their round. */
+    /** Makes all appends to logs with durability DISK durable, which ends their round. */
     void force() throws IOException {
         lock.lock();
         try {
@@ -247,8 +256,8 @@ final class Round {
     }
 
     /**
-     * Makes durable what the log wrote when it asked for less, before a frame of it can be. Under
-     * the round lock.
+     * Forces the data that a log wrote with a lower durability, before any frame of the log can
+     * become durable. Called under the round lock.
      */
     void raise(SegmentLog log) throws IOException {
         flush();
@@ -256,7 +265,7 @@ final class Round {
         force();
     }
 
-    /** Takes a log out, written or not, with what it has staged. Under the round lock. */
+    /** Removes a log from the round and discards its staged data. Called under the round lock. */
     void leave(SegmentLog log) {
         logs.remove(log);
         raised.remove(log);
@@ -333,7 +342,7 @@ final class Round {
         }
     }
 
-    /** All chunks of one extent, which follow each other, in one write. */
+    /** Writes adjacent chunks of one extent in a single write. */
     private void writeOwn(SegmentLog log, Extent extent, List<Chunk> chunks) throws IOException {
         var payloads = new ByteBuffer[chunks.size()];
         for (int i = 0; i < payloads.length; i++) {
@@ -344,7 +353,7 @@ final class Round {
         writeOwn(log, extent, first.base, payloads, first.position, last.position + last.length);
     }
 
-    /** Writes to an extent's own file; {@code log.wrote} is up to the caller. */
+    /** Writes to an extent's file. The caller must call {@code log.wrote} afterwards. */
     private void writeOwn(
             SegmentLog log, Extent extent, long base, ByteBuffer[] payloads, int position, int to)
             throws IOException {
@@ -389,7 +398,10 @@ final class Round {
         }
     }
 
-    /** A mark tells of one run of bytes: those before a gap must be durable first. */
+    /**
+     * Forces the current span. A mark covers one contiguous range, so the bytes before a gap must
+     * be durable before the next span starts.
+     */
     private void forceSpan(SegmentLog log, Extent extent, StorageFile file) throws IOException {
         writeMarks();
         file.force();
@@ -402,7 +414,7 @@ final class Round {
         }
     }
 
-    /** Has the files say what was written to them, so that a restart believes it. */
+    /** Writes the pending marks, so that recovery accepts the written bytes. */
     private void writeMarks() throws IOException {
         for (int i = 0; i < unmarked.size(); i++) {
             Unmarked next = unmarked.get(i);
@@ -422,7 +434,7 @@ final class Round {
         unmarked.clear();
     }
 
-    /** What was staged is in a file now. */
+    /** Records where the log's staged chunks were written, and releases them. */
     private void written(SegmentLog log) {
         log.lock.lock();
         try {
@@ -449,7 +461,10 @@ final class Round {
         }
     }
 
-    /** Forces own files; returns whether a new one's name must be forced too. */
+    /**
+     * Forces the log's dirty extent files. Returns true if the directory must also be forced for a
+     * new file.
+     */
     private boolean forceOwn(SegmentLog log) throws IOException {
         if (log.dirty.isEmpty()) {
             return false;
@@ -507,8 +522,8 @@ final class Round {
     }
 
     /**
-     * Nobody knows what of the round is on the disk: no log of it serves or takes anything until it
-     * is opened anew.
+     * Marks every log of the round as failed, because it is unknown which of the round's data is on
+     * disk. A failed log rejects reads and appends until it is reopened.
      */
     private void fail(IOException cause) {
         for (SegmentLog log : logs) {
@@ -526,8 +541,8 @@ final class Round {
     }
 
     /**
-     * Fails what the round holds because something else on the same disk failed. Under the round
-     * lock.
+     * Fails all logs of the round after another operation on the same disk has failed. Called under
+     * the round lock.
      */
     void failAll(IOException cause) {
         fail(cause);

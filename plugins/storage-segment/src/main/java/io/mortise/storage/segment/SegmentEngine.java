@@ -30,7 +30,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Logs on one disk. {@link Round} has what the writer does, {@link Background} what happens aside.
+ * The storage engine for the logs on one disk. {@link Round} implements the write path, and {@link
+ * Background} the maintenance work.
  */
 final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -173,18 +174,22 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
                 broken);
     }
 
-    /** The disk failed when the log was to be put together at the start; it may do now. */
+    /** Retries the recovery of a log that failed at startup because of a disk error. */
     private SegmentLog recoverAgain(SegmentLog broken) throws IOException {
         SegmentLog log = recovered.again(broken);
         logs.put(log.id, log);
         if (log.broken == null) {
-            control(Frame.TRUNCATE, log, log.endOffset(), NOTHING); // whatever was not taken over
+            // Invalidate the frames that were not recovered.
+            control(Frame.TRUNCATE, log, log.endOffset(), NOTHING);
             cutIsDone(log);
         }
         return log;
     }
 
-    /** A log that asks for less from now on must not leave a round whose frames are not forced. */
+    /**
+     * Forces the current round before a log's durability is lowered from DISK, so that the log does
+     * not leave the round with unforced frames.
+     */
     private void endDiskRound(SegmentLog log, LogConfig config) throws IOException {
         if (log.inRound
                 && log.durability == Durability.DISK
@@ -198,8 +203,8 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
             throw new IllegalArgumentException(
                     "log "
                             + id
-                            + " asks for durability NONE, which stores nothing: ask for MEMORY, OS"
-                            + " or DISK");
+                            + " requests durability NONE, which stores nothing; use MEMORY, OS or"
+                            + " DISK");
         }
     }
 
@@ -214,12 +219,15 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
         return log;
     }
 
-    /** What the failed round held is dropped for good; what was complete before it is kept. */
+    /**
+     * Reopens a failed log. Discards the appends of the failed round and keeps all earlier ones.
+     */
     private void reopenFailed(SegmentLog log) throws IOException {
         log.copyLock.lock();
         try {
             long kept = log.inRound ? Math.min(log.roundBase, log.endOffset) : log.endOffset;
-            log.voidFrom(Math.min(kept, log.voidFrom)); // the next try's too, if this one fails
+            // The offset also applies to the next attempt if this one fails.
+            log.voidFrom(Math.min(kept, log.voidFrom));
             round.leave(log);
             cut(log, log.voidFrom);
             truncation.rewrite(log);
@@ -231,8 +239,9 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
     }
 
     /**
-     * The frames go first: a file that is cut may stand before older frames of the same offsets.
-     * Until all is done, what lies past the cut must not be relied on.
+     * Truncates a log. Its frames are invalidated first, because a truncated file may have
+     * superseded older frames with the same offsets. Data beyond the truncation point must not be
+     * used until the truncation is complete.
      */
     private void cut(SegmentLog log, long offset) throws IOException {
         log.voidFrom(truncation.endAfter(log, offset));
@@ -241,7 +250,8 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
     }
 
     /**
-     * Any frame of the log says so: without one, own bytes behind the cut may be left from before.
+     * Marks a truncation as complete by writing a frame. Any later frame of the log proves
+     * completion; without one, file bytes beyond the truncation point may be stale.
      */
     private void cutIsDone(SegmentLog log) throws IOException {
         control(Frame.START, log, log.startOffset(), NOTHING);
@@ -251,7 +261,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
     void append(SegmentLog log, int epoch, long base, long end, ByteBuffer batches)
             throws IOException {
         round.append(log, epoch, base, end, batches);
-        ahead.look(); // a large round writes early
+        ahead.look(); // a large round writes before its flush
     }
 
     @Override
@@ -384,7 +394,10 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
         }
     }
 
-    /** The extents of a range, which from now on neither grow nor have anything staged. */
+    /**
+     * Returns the extents that overlap a range, after ensuring that they have no staged data and
+     * receive no more appends.
+     */
     private List<Extent> settle(SegmentLog log, long from, long to) throws IOException {
         round.lock.lock();
         try {
@@ -395,11 +408,11 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
                 throw new IllegalArgumentException(
                         "log "
                                 + log.name()
-                                + " has "
+                                + " is durable from offset "
                                 + first
                                 + " to "
                                 + forced
-                                + " forced; "
+                                + ", so offsets "
                                 + from
                                 + " to "
                                 + to
@@ -446,7 +459,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
             if (log.open) {
                 throw new IllegalStateException("log " + id + " is open and cannot be deleted");
             }
-            log.copyLock.lock(); // nothing reshapes a closed log
+            log.copyLock.lock(); // no reshape lock: a closed log is never reshaped
             try {
                 control(Frame.DELETE, log, 0, NOTHING);
                 round.leave(log);
@@ -468,9 +481,9 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
     }
 
     /**
-     * Writes a frame and forces it. If that fails, so has the round, whose frames are in the same
-     * file; and nobody knows whether a restart would find the frame: so the log must be opened
-     * anew, which voids it. Under the round lock.
+     * Writes a control frame and forces it. If that fails, the round fails too, because its frames
+     * are in the same file. It is then unknown whether recovery would find the frame, so the log
+     * must be reopened, which invalidates the frame. Called under the round lock.
      */
     private void control(byte type, SegmentLog log, long base, ByteBuffer payload)
             throws IOException {
@@ -485,8 +498,8 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
     }
 
     /**
-     * All logs as they are now; from here on the caller may release commit files before the given
-     * one.
+     * Takes a snapshot of all logs. Once it is durable, the caller may release the commit files
+     * before its first commit file.
      */
     Checkpoint checkpoint() throws IOException {
         round.lock.lock();
@@ -507,9 +520,9 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
     }
 
     /**
-     * Where forcing the names failed after an extent was replaced by a sealed copy, the frames that
-     * its old file needs must not go before the name is durable; nor where a file was deleted,
-     * which may come back.
+     * Forces the directory if a deletion or replacement of an extent file is not yet durable. Until
+     * then the old file may reappear after a crash, so the frames that it needs must not be
+     * released.
      */
     private void forceNames() throws IOException {
         if (!truncation.namesForced()) {
@@ -523,8 +536,9 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
     }
 
     /**
-     * Says once more where a log was cut that could not be put together since: the commit file that
-     * says so may go, and what the cut took would be missed as damaged.
+     * Repeats the truncate frame of each unrecovered log whose truncation did not complete. The
+     * commit file with the original frame may be released, and recovery would then report the
+     * truncated data as damaged.
      */
     private void repeatCuts() throws IOException {
         for (SegmentLog log : logs.values()) {
@@ -546,10 +560,11 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
         ahead.delete(gone);
     }
 
-    /** Closes files of the log that nobody has wanted for a while. */
+    /** Closes the log's files that have not been used recently. */
     void rest(SegmentLog log) throws IOException {
         if (log.isIdle()) {
-            round.lock.lock(); // the writer has files in its hands that it does not retain
+            // The writer uses files without retaining them.
+            round.lock.lock();
             try {
                 log.restGrowing();
             } finally {
@@ -559,7 +574,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
         log.rest();
     }
 
-    /** The commit file that should be copied out, if the commit log is over its size. */
+    /** Returns the commit file to copy out, or null if the commit log is within its limits. */
     @Nullable CommitFile toDrain() {
         round.lock.lock();
         try {

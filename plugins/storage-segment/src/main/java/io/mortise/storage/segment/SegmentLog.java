@@ -25,10 +25,10 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The state of one log. Locks, in the order in which they are taken: {@link #reshapeLock} (who
- * takes extents away, but for what deletes the log), the engine's round lock, {@link #copyLock}
- * (who moves bytes between commit log and own files), {@link #lock} (this state; nearly no I/O is
- * under it).
+ * The state of one log. Locks are taken in this order: {@link #reshapeLock} (to remove extents,
+ * except when the log is deleted), the engine's round lock, {@link #copyLock} (to move data between
+ * the commit log and extent files), and {@link #lock} (guards this state, and covers almost no
+ * I/O).
  */
 final class SegmentLog {
     final long number;
@@ -37,36 +37,36 @@ final class SegmentLog {
     final ReentrantLock copyLock = new ReentrantLock();
     final ReentrantLock reshapeLock = new ReentrantLock();
 
-    /** In order, never empty, the last one growing. */
+    /** The extents in offset order. Never empty; the last one is active and receives appends. */
     final ArrayList<Extent> extents = new ArrayList<>();
 
-    /** What was appended and is in no file yet. */
+    /** The appended data that is not yet written to any file. */
     final ArrayList<Chunk> staged = new ArrayList<>();
 
-    /** Extents with own bytes that are not forced. */
+    /** The extents whose files have unforced bytes. */
     final ArrayList<Extent> dirty = new ArrayList<>();
 
     /**
-     * What a replacement took away and did not delete yet. For who reshapes the log, or has it
-     * closed.
+     * The extents that a replacement removed and whose files are not yet deleted. Used only under
+     * the reshape lock or while the log is closed.
      */
     final ArrayDeque<Extent> replaced = new ArrayDeque<>();
 
-    /** Whether the engine's round has this log; written under the round lock. */
+    /** True if the log is part of the current round. Written under the round lock. */
     volatile boolean inRound;
 
-    /** The end before the round that is under way. */
+    /** The end offset before the current round. */
     long roundBase;
 
-    /** Bytes appended in the round that is under way. */
+    /** The number of bytes appended in the current round. */
     int roundBytes;
 
-    /** Whether the round that is under way goes to the own files. */
+    /** True if the current round writes this log's data to its extent files. */
     boolean roundOwn;
 
     /**
-     * Where a truncation under way, or one that failed, has made frames void, and readers stop.
-     * Written under the round lock and this log's.
+     * The offset from which a running or failed truncation has invalidated frames. Readers stop
+     * there. Written under both the round lock and this log's lock.
      */
     long voidFrom = Long.MAX_VALUE;
 
@@ -77,22 +77,22 @@ final class SegmentLog {
     int extentBytes = 64 << 20;
     boolean open;
 
-    /** Bytes whose truth is in the commit log. */
+    /** The number of bytes that are stored in the commit log or in packs. */
     long overlaidBytes;
 
-    /** Whether an extent was begun since the background looked. */
+    /** True if a new extent was started since background work last checked. */
     volatile boolean rolled;
 
-    /** Why the log serves nothing until it is opened anew. */
+    /** The failure that makes the log unavailable until it is reopened, or null. */
     volatile @Nullable IOException failure;
 
-    /** Whether the log was deleted: who found it before reads nothing any more. */
+    /** True if the log was deleted. Readers that still hold a reference to it are rejected. */
     private boolean deleted;
 
-    /** Why the log could not be recovered at all. */
+    /** The failure that prevented the log's recovery, or null. */
     @Nullable IOException broken;
 
-    /** What is kept of a log that is {@link #broken}. */
+    /** The retained state of a log that is {@link #broken}. */
     @Nullable Unrecovered unrecovered;
 
     SegmentLog(long number, LogId id, long startOffset) {
@@ -154,22 +154,24 @@ final class SegmentLog {
         if (cause != null) {
             throw new LogFailedException(
                     where()
-                            + " failed and must be opened anew, which a broker does by itself: "
+                            + " has failed and must be reopened, which the broker does"
+                            + " automatically: "
                             + cause.getMessage()
-                            + "; what was acknowledged is kept; if it fails again, check the disk",
+                            + "; acknowledged records are kept; if the log fails again, check the"
+                            + " disk",
                     cause);
         }
     }
 
-    /** The log, the file that it grows in and where it ends, for messages. */
+    /** Describes the log, its active file and its end offset, for messages. */
     String where() {
         lock.lock();
         try {
             return "log "
                     + name()
-                    + ", file '"
+                    + " (file '"
                     + (extents.isEmpty() ? ExtentFile.DIRECTORY : active().name.path())
-                    + "' or the commit log, at offset "
+                    + "' or the commit log) at offset "
                     + endOffset;
         } finally {
             lock.unlock();
@@ -185,7 +187,7 @@ final class SegmentLog {
         }
     }
 
-    /** From now on nothing is read: the extents go one by one. */
+    /** Marks the log as deleted, which stops reads before its extents are removed one by one. */
     void delete() {
         lock.lock();
         try {
@@ -196,12 +198,13 @@ final class SegmentLog {
         }
     }
 
-    /** What was found of a log that could not be recovered. */
+    /** Returns the retained state of a log that could not be recovered. */
     LogSeed kept() {
         lock.lock();
         try {
             if (unrecovered == null) {
-                throw new IllegalStateException("log " + name() + " was recovered");
+                throw new IllegalStateException(
+                        "log " + name() + " was recovered, so it has no retained recovery state");
             }
             return unrecovered.seed();
         } finally {
@@ -209,7 +212,10 @@ final class SegmentLog {
         }
     }
 
-    /** Where a log that could not be recovered was cut, if that did not come to its end. */
+    /**
+     * Returns the offset of an unrecovered log's incomplete truncation, or {@link Long#MAX_VALUE}
+     * if there is none.
+     */
     long unfinishedCut() {
         lock.lock();
         try {
@@ -219,7 +225,7 @@ final class SegmentLog {
         }
     }
 
-    /** Nothing is kept of a log that could not be recovered any more. */
+    /** Releases the pieces that were retained for a log that could not be recovered. */
     void letGo() {
         lock.lock();
         try {
@@ -240,7 +246,7 @@ final class SegmentLog {
         }
     }
 
-    /** Whether readers are served from that offset on. Under the lock. */
+    /** Returns true if {@code offset} can be read. Called under the lock. */
     boolean serves(long offset) {
         return failure == null
                 && !deleted
@@ -248,14 +254,14 @@ final class SegmentLog {
                 && offset < Math.min(endOffset, voidFrom);
     }
 
-    /** Refuses as a closed log does. Under the lock. */
+    /** Throws if the log was deleted, as for a closed log. Called under the lock. */
     void requireThere() {
         if (deleted) {
             throw new IllegalStateException("log " + name() + " was deleted");
         }
     }
 
-    /** First offset of the first extent, at or below the start. */
+    /** Returns the base offset of the first extent, which is at or below the start offset. */
     long firstOffset() {
         lock.lock();
         try {
@@ -265,7 +271,7 @@ final class SegmentLog {
         }
     }
 
-    /** Has the next append begin an extent if {@code extent} is the one that grows. */
+    /** Starts a new extent for the next append if {@code extent} is the active one. */
     void roll(Extent extent) {
         lock.lock();
         try {
@@ -281,15 +287,18 @@ final class SegmentLog {
         return extents.getLast();
     }
 
-    /** Refuses what is not the next run of whole batches. Changes nothing. */
+    /**
+     * Rejects an append unless it consists of complete batches that continue the log. Changes no
+     * state.
+     */
     void check(int epoch, long base, long end, ByteBuffer batches) {
         if (epoch < leaderEpoch) {
             throw new IllegalArgumentException(
                     "log "
                             + name()
-                            + " is led under epoch "
+                            + " has leader epoch "
                             + leaderEpoch
-                            + ", the append carries "
+                            + ", but the append has the older epoch "
                             + epoch);
         }
         long next = endOffset;
@@ -308,18 +317,22 @@ final class SegmentLog {
             throw new IllegalArgumentException(
                     "log "
                             + name()
-                            + " ends at "
+                            + " ends at offset "
                             + endOffset
-                            + "; the append says "
+                            + " and rejects an append of offsets "
                             + base
                             + " to "
                             + end
-                            + " and holds whole batches in order up to "
+                            + ": its batches must continue the log and fill that range, and are"
+                            + " valid up to offset "
                             + next);
         }
     }
 
-    /** The extent that takes the next {@code bytes}. */
+    /**
+     * Returns the extent for the next {@code bytes}, and starts a new one if the active extent is
+     * full.
+     */
     Extent extentFor(int bytes) {
         Extent active = active();
         if (active.size > 0 && (long) active.size + bytes > extentBytes) {
@@ -330,7 +343,7 @@ final class SegmentLog {
         return active;
     }
 
-    /** The extent that holds {@code offset}, which is below the end. */
+    /** Returns the extent that holds {@code offset}, which must be below the end offset. */
     Extent extentOf(long offset) {
         int low = 0;
         int high = extents.size() - 1;
@@ -359,7 +372,7 @@ final class SegmentLog {
         appended(extent, batches, epoch, end);
     }
 
-    /** Has every block be checked again when it is read next. */
+    /** Marks all blocks as unverified, so that the next read checks them again. */
     void forgetVerified() {
         lock.lock();
         try {
@@ -369,7 +382,10 @@ final class SegmentLog {
         }
     }
 
-    /** Whether the extent that grows has a file that should be made longer. Under the lock. */
+    /**
+     * Returns true if the active extent has a file that needs more preallocated space. Called under
+     * the lock.
+     */
     boolean takesRoom() {
         return failure == null
                 && broken == null
@@ -378,7 +394,7 @@ final class SegmentLog {
                 && active().cramped(extentBytes);
     }
 
-    /** Whether the file that grows is open and nobody has wanted it for a while. */
+    /** Returns true if the active extent's file is open and has not been used recently. */
     boolean isIdle() {
         lock.lock();
         try {
@@ -388,7 +404,10 @@ final class SegmentLog {
         }
     }
 
-    /** Closes the file that grows if nobody has wanted it for a while. Under the round lock. */
+    /**
+     * Closes the active extent's file if it has not been used recently. Called under the round
+     * lock.
+     */
     void restGrowing() throws IOException {
         if (!reshapeLock.tryLock()) {
             return;
@@ -404,7 +423,10 @@ final class SegmentLog {
         }
     }
 
-    /** Closes what nobody reads; not while a replacement needs the files that are open. */
+    /**
+     * Closes the idle files of sealed extents. Does nothing while a replacement needs the open
+     * files.
+     */
     void rest() {
         if (!reshapeLock.tryLock()) {
             return;
@@ -418,7 +440,7 @@ final class SegmentLog {
         }
     }
 
-    /** The first place past {@code position} of an extent at which a read can begin. */
+    /** Returns the first known batch boundary after {@code position} in an extent. */
     Place nextKnown(Extent extent, int position) {
         lock.lock();
         try {
@@ -441,7 +463,7 @@ final class SegmentLog {
         }
     }
 
-    /** Notes the next batches, wherever their bytes are. */
+    /** Updates the log's state for appended batches, wherever their bytes are stored. */
     void appended(Extent extent, ByteBuffer batches, int epoch, long end) {
         roundBytes = (int) Math.min(Integer.MAX_VALUE, (long) roundBytes + batches.remaining());
         extent.add(batches, end);
@@ -449,14 +471,14 @@ final class SegmentLog {
         leaderEpoch = epoch;
     }
 
-    /** Notes own bytes of a round or a copy. */
+    /** Records that a round or a copy has written the extent's file up to {@code to}. */
     void wrote(Extent extent, int to) {
         if (extent.wrote(to)) {
             dirty.add(extent);
         }
     }
 
-    /** Notes a chunk that now lies in the commit log. */
+    /** Records a piece that is now stored in the commit log or a pack. */
     void overlaid(Extent extent, Piece piece) {
         extent.overlay.add(piece);
         overlaidBytes += piece.length();
@@ -474,7 +496,7 @@ final class SegmentLog {
         }
     }
 
-    /** Position below which the extent's bytes are in files, not in chunks. */
+    /** Returns the position below which the extent's bytes are in files rather than staged. */
     int unstagedEnd(Extent extent) {
         for (Chunk chunk : staged) {
             if (chunk.extent == extent) {
@@ -484,7 +506,7 @@ final class SegmentLog {
         return extent.size;
     }
 
-    /** Whether a sealed extent has a name that a power loss may take back. */
+    /** Returns true if the file name of a sealed extent is not yet durable. */
     boolean hasUnforcedName() {
         lock.lock();
         try {
@@ -510,7 +532,7 @@ final class SegmentLog {
         }
     }
 
-    /** What packs hold of this log. */
+    /** Returns the ranges of this log that are stored in packs. */
     private List<Packed> packed() {
         var packed = new ArrayList<Packed>();
         for (Extent extent : extents) {
@@ -520,8 +542,9 @@ final class SegmentLog {
     }
 
     /**
-     * Up to where a restart trusts the own files. It is not past an extent that is yet to be
-     * sealed, of which a restart would know no end otherwise, and read it all.
+     * Returns the point up to which recovery may trust the extent files. It never lies beyond an
+     * unsealed extent, because recovery would then not know that extent's end, and would have to
+     * read all of it.
      */
     private Cut cut() {
         Cut whole = Cut.NONE;

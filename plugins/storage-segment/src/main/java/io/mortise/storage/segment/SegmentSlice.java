@@ -11,7 +11,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** One run of batches, in memory or in a file that stays open until the slice is closed. */
+/**
+ * A range of consecutive batches, in memory or in a file that stays open until the slice is closed.
+ */
 final class SegmentSlice implements LogSlice {
     private final long baseOffset;
     private final long nextOffset;
@@ -27,7 +29,10 @@ final class SegmentSlice implements LogSlice {
         this.pinned = pinned;
     }
 
-    /** Nothing lies between the offset asked for and {@code nextOffset}. */
+    /**
+     * Returns a slice without batches, which shows that there are no records from {@code offset} to
+     * {@code nextOffset}.
+     */
     static SegmentSlice empty(long offset, long nextOffset) {
         return new SegmentSlice(offset, nextOffset, List.of(), null);
     }
@@ -37,7 +42,10 @@ final class SegmentSlice implements LogSlice {
                 baseOffset, nextOffset, List.of(new Memory(bytes.asReadOnlyBuffer())), null);
     }
 
-    /** Takes over the caller's use of {@code file}. */
+    /**
+     * Returns a slice of a file region. The slice takes over the caller's reference to {@code
+     * file}.
+     */
     static SegmentSlice region(
             long baseOffset, long nextOffset, SharedFile file, long position, int length) {
         return new SegmentSlice(

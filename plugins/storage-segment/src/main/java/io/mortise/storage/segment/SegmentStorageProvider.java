@@ -8,7 +8,7 @@ import io.mortise.spi.storage.StorageEngineProvider;
 
 import java.io.IOException;
 
-/** Offers the engine {@code segment}. */
+/** Provides the storage engine {@code segment}. */
 public final class SegmentStorageProvider implements StorageEngineProvider {
     @Override
     public String name() {

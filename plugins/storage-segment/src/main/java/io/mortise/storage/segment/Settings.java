@@ -4,7 +4,7 @@ package io.mortise.storage.segment;
 
 import io.mortise.spi.plugin.PluginConfig;
 
-/** The plugin's settings; the descriptor says what each means. */
+/** The plugin's settings, which are described in plugin.json. */
 record Settings(
         long commitFileBytes,
         long commitLogBytes,

@@ -5,11 +5,13 @@ package io.mortise.storage.segment;
 import java.util.Arrays;
 
 /**
- * Where the batches of an extent lie: one entry for each block of at least 8 KB, at the boundary
- * where it begins. Guarded by the log's lock.
+ * Maps offsets to positions in an extent. It has one entry for each block of at least 8 KB, at the
+ * batch boundary where the block starts. Guarded by the log's lock.
  */
 final class SparseIndex {
-    /** A block ends at the first boundary at or past this many bytes. */
+    /**
+     * The minimum block size. A block ends at the first batch boundary at or after this many bytes.
+     */
     static final int BLOCK = 8 << 10;
 
     long[] offsets;
@@ -21,19 +23,19 @@ final class SparseIndex {
         positions = new int[Math.max(2, capacity)];
     }
 
-    /** Notes a batch at the end, which begins a block if the last one is full. */
+    /** Records an appended batch, which starts a new block if the last one is full. */
     void batch(long offset, int position) {
         if (begins(position)) {
             add(offset, position);
         }
     }
 
-    /** Whether a batch at the end, at {@code position}, begins a block. */
+    /** Returns true if a batch that is appended at {@code position} starts a new block. */
     boolean begins(int position) {
         return count == 0 || position - positions[count - 1] >= BLOCK;
     }
 
-    /** Has a block begin here, whether or not the last one is full. */
+    /** Starts a new block at {@code position}, even if the last one is not full. */
     void begin(long offset, int position) {
         if (count == 0 || positions[count - 1] < position) {
             add(offset, position);
@@ -49,19 +51,19 @@ final class SparseIndex {
         positions[count++] = position;
     }
 
-    /** The last entry at or below {@code offset}; 0 if none is. */
+    /** Returns the index of the last entry at or below {@code offset}, or 0 if there is none. */
     int floor(long offset) {
         int found = Arrays.binarySearch(offsets, 0, count, offset);
         return found >= 0 ? found : Math.max(0, -found - 2);
     }
 
-    /** The last entry at or below {@code position}; 0 if none is. */
+    /** Returns the index of the last entry at or below {@code position}, or 0 if there is none. */
     int floorPosition(int position) {
         int found = Arrays.binarySearch(positions, 0, count, position);
         return found >= 0 ? found : Math.max(0, -found - 2);
     }
 
-    /** Forgets entries at or past {@code position}. */
+    /** Removes the entries at or after {@code position}. */
     void cut(int position) {
         while (count > 0 && positions[count - 1] >= position) {
             count--;

@@ -5,9 +5,7 @@ package io.mortise.storage.segment;
 import java.util.ArrayDeque;
 import java.util.concurrent.locks.ReentrantLock;
 
-/**
- * The buffers in which rounds are gathered, small and large, kept for the next round. Any thread.
- */
+/** A pool of the small and large buffers in which rounds stage their appends. Thread-safe. */
 final class StagingPool {
     private static final int SMALL = 4 << 10;
 
@@ -24,7 +22,7 @@ final class StagingPool {
         this.maxBytes = maxBytes;
     }
 
-    /** Whether the round should be written before more is gathered. */
+    /** Returns true if the staged data should be written before more is staged. */
     boolean full() {
         lock.lock();
         try {
@@ -34,7 +32,10 @@ final class StagingPool {
         }
     }
 
-    /** A chunk that takes {@code bytes}; small only for the first of a round. */
+    /**
+     * Returns a chunk with room for {@code bytes}. Only a log's first chunk in a round may be
+     * small.
+     */
     Chunk take(int bytes, boolean first) {
         lock.lock();
         try {

@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is known of a log that could not be put together: all of it is kept, and the checkpoint
- * tells the next start what the last one told this. Guarded by the log's lock.
+ * The retained state of a log that could not be recovered. All its data is kept, and checkpoints
+ * pass the state on to the next startup as this startup found it. Guarded by the log's lock.
  */
 final class Unrecovered {
-    /** What lies in shared files; positions mean nothing. */
+    /** The log's pieces in shared files. Their extent positions have no meaning. */
     final Overlay overlay = new Overlay();
 
     private final LogSeed seed;
@@ -28,7 +28,8 @@ final class Unrecovered {
         long end = Long.MIN_VALUE;
         int position = 0;
         for (Found found : seed.frames.values()) {
-            if (found.end() > end) { // else a pack has it too
+            if (found.end() > end) {
+                // Otherwise a pack also holds this range.
                 overlay.add(
                         new Piece(
                                 position,
@@ -44,7 +45,9 @@ final class Unrecovered {
         }
     }
 
-    /** As it was found, but for what was moved to packs since. */
+    /**
+     * Returns the state as recovery found it, updated for pieces that have since moved to packs.
+     */
     LogSeed seed() {
         var again = new LogSeed(seed.number, seed.id, seed.startOffset, seed.cut);
         again.voidFrom = seed.voidFrom;
@@ -64,12 +67,15 @@ final class Unrecovered {
         return again;
     }
 
-    /** Where the log was cut last, {@link Long#MAX_VALUE} if that came to its end. */
+    /** Returns the offset of the last truncation, or {@link Long#MAX_VALUE} if it completed. */
     long unfinishedCut() {
         return seed.voidFrom;
     }
 
-    /** Does not say {@link #unfinishedCut}, which a frame does. */
+    /**
+     * Returns the log's checkpoint entry. It omits {@link #unfinishedCut}, which is recorded in a
+     * frame instead.
+     */
     Checkpoint.Entry checkpoint() {
         return new Checkpoint.Entry(
                 seed.number,
@@ -79,7 +85,7 @@ final class Unrecovered {
                 packed(overlay, maxTimestampMillis));
     }
 
-    /** What of the pieces lies in packs. */
+    /** Returns the pieces of the overlay that are stored in packs. */
     static List<Packed> packed(Overlay overlay, long maxTimestampMillis) {
         var packed = new ArrayList<Packed>();
         for (int i = 0; i < overlay.count(); i++) {

@@ -1,7 +1,11 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * An engine that keeps each log in files of its own, behind a commit log that small appends share.
+ * The segment storage engine. It stores each log in its own files (extents), and writes small
+ * appends of all logs to a shared commit log first.
+ *
+ * <p>In names, "own" refers to a log's extent files as opposed to the shared commit files and
+ * packs. A round is one pass of the writer over all logs that have new data.
  */
 @NullMarked
 package io.mortise.storage.segment;

@@ -386,7 +386,7 @@ class SegmentFilesTest {
         engine.force();
         assertThat(forced).hasSize(1);
         assertThatThrownBy(() -> TestBatches.append(log, 1, 1, 10, 1))
-                .hasMessageContaining("opened anew");
+                .hasMessageContaining("must be reopened");
         files.faults((operation, path) -> {});
         log.close();
         assertThat(open(engine, 1, Durability.DISK, 64 << 20).endOffset()).isZero();

@@ -36,7 +36,7 @@ class SegmentMessagesTest {
     private static final String EXTENT = "extents/1-0.extent";
     private static final String COMMIT = "commit/0000000001.commit";
     private static final String WHAT_TO_DO =
-            "(?s).*(restore|check the disk|free space|opened anew|start the release|raise).*";
+            "(?s).*(restore|check the disk|free space|reopened|start the release|raise).*";
 
     private final VolatileFileLayer files = new VolatileFileLayer();
     private final EngineHarness harness = EngineBench.shipped(files, "reserveBytes", "20000000");
@@ -87,8 +87,9 @@ class SegmentMessagesTest {
         fill();
         files.flipBit(EXTENT, 4096 + 500, 1);
         String message = messageOf(() -> log.read(0, 1, 1));
-        assertSays(message, ID.toString(), "'" + EXTENT + "' at 4096", "offset 0", "0 to 0");
-        assertReported(EXTENT, ID.toString(), "at 4096", "offset 0");
+        assertSays(
+                message, ID.toString(), "'" + EXTENT + "' at position 4096", "offset 0", "0 to 0");
+        assertReported(EXTENT, ID.toString(), "at position 4096", "offset 0");
     }
 
     @Test

@@ -8,20 +8,20 @@ import io.mortise.spi.runtime.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Finds the next good batch behind damaged bytes. */
+/** Finds the next valid batch after damaged bytes. */
 public final class BatchSearch {
     private static final int WINDOW = 128 << 10;
 
     private BatchSearch() {}
 
     /**
-     * Looks at every byte.
+     * Searches every byte position for a valid batch, and returns true if it finds one.
      *
-     * @param walk over the same file; stands on the batch that was found, if one was
-     * @param from position of the first candidate
-     * @param end no batch goes past this
-     * @param above the batch's base offset is greater than this
-     * @param below and less than this
+     * @param walk a walk over the same file; it is left at the batch that was found, if any
+     * @param from the first position to try
+     * @param end the position by which the batch must end
+     * @param above the exclusive lower bound of the batch's base offset
+     * @param below the exclusive upper bound of the batch's base offset
      */
     public static boolean find(
             BatchWalk walk,

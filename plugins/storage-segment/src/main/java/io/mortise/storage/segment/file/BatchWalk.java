@@ -12,8 +12,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Walks over the batches that lie back to back in a file, reading through a window. One thread at a
- * time.
+ * Iterates over consecutive batches in a file, reading through a buffer (the window). Not
+ * thread-safe.
  */
 public final class BatchWalk {
     private static final int WINDOW = 64 << 10;
@@ -33,8 +33,8 @@ public final class BatchWalk {
     private int leaderEpoch;
 
     /**
-     * Begins at {@code position} bytes past {@code fileStart}, where a batch with base {@code
-     * offset} should lie.
+     * Creates a walk that starts {@code position} bytes after {@code fileStart}, where a batch with
+     * base offset {@code offset} is expected.
      */
     public BatchWalk(StorageFile file, long fileStart, int position, long offset) {
         this(file, ByteBuffer.allocate(WINDOW));
@@ -47,14 +47,14 @@ public final class BatchWalk {
     }
 
     /**
-     * One that is kept and {@link #restart restarted}: its window is memory that files are read
-     * into without a copy.
+     * Creates a walk that is meant to be reused with {@link #restart}. Its window is a direct
+     * buffer, so files are read without an extra copy.
      */
     public static BatchWalk kept(StorageFile first) {
         return new BatchWalk(first, ByteBuffer.allocateDirect(WINDOW));
     }
 
-    /** Begins anew elsewhere. */
+    /** Restarts the walk at another file and position, and discards the buffered bytes. */
     public void restart(StorageFile newFile, long newFileStart, int newPosition, long newOffset) {
         file = newFile;
         fileStart = newFileStart;
@@ -64,49 +64,57 @@ public final class BatchWalk {
         jump(newPosition, newOffset);
     }
 
-    /** Reads nothing at or past that position, until restarted, but what it is asked for. */
+    /**
+     * Stops read-ahead at position {@code end} until the next restart. Bytes that are explicitly
+     * requested are still read.
+     */
     public void bound(int end) {
         bound = end;
     }
 
-    /** Goes on at a known boundary of the same file. */
+    /** Moves to a known batch boundary in the same file. */
     public void jump(int newPosition, long newOffset) {
         position = newPosition;
         offset = newOffset;
         size = 0;
     }
 
-    /** Where the walk stands, a boundary between batches. */
+    /** Returns the current position, which is a batch boundary. */
     public int position() {
         return position;
     }
 
-    /** Base offset that the batch here must have. */
+    /** Returns the base offset that the current batch must have. */
     public long offset() {
         return offset;
     }
 
-    /** Bytes of the batch here, after {@link #peek} was true. */
+    /** Returns the size of the current batch in bytes. Valid after {@link #peek} returned true. */
     public int size() {
         return size;
     }
 
-    /** Last offset of the batch here, after {@link #peek} was true. */
+    /** Returns the last offset of the current batch. Valid after {@link #peek} returned true. */
     public long lastOffset() {
         return lastOffset;
     }
 
-    /** Leader epoch of the batch here, after {@link #peek} was true. */
+    /** Returns the leader epoch of the current batch. Valid after {@link #peek} returned true. */
     public int leaderEpoch() {
         return leaderEpoch;
     }
 
-    /** Greatest timestamp of the batch here, after {@link #peek} was true. */
+    /**
+     * Returns the maximum timestamp of the current batch. Valid after {@link #peek} returned true.
+     */
     public long maxTimestamp() {
         return maxTimestamp;
     }
 
-    /** Whether a sane header of the expected batch lies here and the batch ends by {@code end}. */
+    /**
+     * Reads the header at the current position. Returns true if it is well-formed, has the expected
+     * base offset, and its batch ends at or before {@code end}.
+     */
     public boolean peek(int end) throws IOException {
         if (end - position < BatchHeader.SIZE || !load(position, BatchHeader.SIZE)) {
             return false;
@@ -125,8 +133,8 @@ public final class BatchWalk {
     }
 
     /**
-     * As {@link #peek}, of a file with gaps: the batch may begin past the offset where it is
-     * expected, which is then moved there.
+     * Like {@link #peek}, but for a file with offset gaps. The base offset may be greater than
+     * expected, and then becomes the expected offset.
      */
     public boolean peekPastGap(int end) throws IOException {
         if (end - position < BatchHeader.SIZE || !load(position, BatchHeader.SIZE)) {
@@ -143,13 +151,15 @@ public final class BatchWalk {
         return sane;
     }
 
-    /** Whether the batch here passes its CRC, after {@link #peek} was true. */
+    /**
+     * Returns true if the current batch passes its CRC. Call it after {@link #peek} returned true.
+     */
     public boolean verify() throws IOException {
         long found = crc(position + BatchHeader.ATTRIBUTES, position + size);
         return found >= 0 && (int) found == batchCrc;
     }
 
-    /** As {@link #verify()}; takes all bytes of the batch into another CRC. */
+    /** Like {@link #verify()}, but also adds all bytes of the batch to {@code whole}. */
     public boolean verify(CRC32C whole) throws IOException {
         int at = at();
         whole.update(window.slice(at, BatchHeader.ATTRIBUTES));
@@ -157,13 +167,16 @@ public final class BatchWalk {
         return found >= 0 && (int) found == batchCrc;
     }
 
-    /** Steps over the batch here, after {@link #peek} was true. */
+    /** Moves to the next batch. Call it after {@link #peek} returned true. */
     public void advance() {
         offset = lastOffset + 1;
         position += size;
     }
 
-    /** CRC-32C of the bytes from {@code from} to {@code to}; -1 if the file ends before. */
+    /**
+     * Returns the CRC-32C of the bytes from {@code from} to {@code to}, or -1 if the file ends
+     * before {@code to}.
+     */
     public long crc(int from, int to) throws IOException {
         return crc(from, to, null);
     }
@@ -192,7 +205,10 @@ public final class BatchWalk {
         return (int) (fileStart + position - windowStart);
     }
 
-    /** Makes at least {@code length} bytes from {@code from} on lie in the window. */
+    /**
+     * Loads at least {@code length} bytes at {@code from} into the window. Returns false if the
+     * file is too short.
+     */
     private boolean load(int from, int length) throws IOException {
         long start = fileStart + from;
         if (start >= windowStart && start + length <= windowStart + window.limit()) {

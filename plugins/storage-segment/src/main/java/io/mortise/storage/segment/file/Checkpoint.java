@@ -20,13 +20,13 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * All logs of the engine at one moment, and from which commit file on a restart must look.
+ * A snapshot of all logs of the engine, with the commit file at which recovery must start.
  *
- * @param firstCommitFile files with smaller numbers hold nothing that is needed
- * @param forcedCommitFile the file that was growing
- * @param forcedCommitEnd up to where that one was durable: a frame before it that fails its CRC is
- *     no torn tail
- * @param nextLogNumber numbers from here on were never given
+ * @param firstCommitFile the number of the first commit file that is still needed
+ * @param forcedCommitFile the number of the commit file that was active
+ * @param forcedCommitEnd the position up to which that file was durable. A frame before it that
+ *     fails its CRC is damaged, and not a torn tail.
+ * @param nextLogNumber the lowest log number that has never been assigned
  */
 public record Checkpoint(
         long firstCommitFile,
@@ -38,10 +38,10 @@ public record Checkpoint(
     private static final String COPY = "checkpoint.copy";
     private static final String NEW = ".new";
 
-    /** As it is before the first was written. */
+    /** The state of an engine that has not written a checkpoint yet. */
     public static final Checkpoint EMPTY = new Checkpoint(0, 0, 0, 1, List.of());
 
-    /** Is told what is damaged and can be had otherwise. */
+    /** Callback for a checkpoint file that is damaged or missing while its copy is intact. */
     @FunctionalInterface
     public interface Damage {
         void found(String path, String problem);
@@ -52,10 +52,10 @@ public record Checkpoint(
     }
 
     /**
-     * One log.
+     * The state of one log.
      *
-     * @param cut everything before it is durable in the log's own files
-     * @param packed what packs hold of it, in order
+     * @param cut the recovery point: all data before it is durable in the log's extent files
+     * @param packed the ranges of the log that are stored in packs, in offset order
      */
     public record Entry(long number, LogId id, long startOffset, Cut cut, List<Packed> packed) {
         public Entry {
@@ -64,10 +64,10 @@ public record Checkpoint(
     }
 
     /**
-     * Batches of a log in a pack.
+     * A range of a log's batches that is stored in a pack.
      *
-     * @param position of the first batch in the file
-     * @param maxTimestampMillis none of them has a greater one
+     * @param position the position of the first batch in the pack file
+     * @param maxTimestampMillis an upper bound of the batches' timestamps
      */
     public record Packed(
             long pack, long position, int length, long base, long end, long maxTimestampMillis) {
@@ -90,24 +90,27 @@ public record Checkpoint(
     }
 
     /**
-     * A place in a log.
+     * The recovery point of a log. All data before it is durable in the log's extent files.
      *
-     * @param extentBase the extent, -1 if the log has none that is durable
-     * @param position in it
-     * @param offset of the batch there
-     * @param maxTimestampMillis in that extent up to there
+     * @param extentBase the base offset of the extent, or -1 if the log has no durable extent
+     * @param position the position in that extent
+     * @param offset the offset of the batch at that position
+     * @param maxTimestampMillis the maximum timestamp in that extent up to that position
      */
     public record Cut(long extentBase, int position, long offset, long maxTimestampMillis) {
-        /** Nothing is known. */
+        /** The cut of a log that has no recovery point. */
         public static final Cut NONE = new Cut(-1, 0, -1, -1);
     }
 
-    /** Whether one was ever written, or its copy. */
+    /** Returns true if the checkpoint file or its copy exists. */
     public static boolean exists(FileLayer files) throws IOException {
         return files.exists(PATH) || files.exists(COPY);
     }
 
-    /** What is there; an empty one before the first was written. */
+    /**
+     * Reads the checkpoint, or its copy if the checkpoint is damaged or missing. Returns {@link
+     * #EMPTY} if neither file exists.
+     */
     public static Checkpoint read(FileLayer files, Damage damage) throws IOException {
         CorruptLogException first;
         try {
@@ -117,12 +120,12 @@ public record Checkpoint(
             if (!files.exists(COPY)) {
                 return EMPTY;
             }
-            first = new CorruptLogException("file '" + PATH + "' is gone");
+            first = new CorruptLogException("file '" + PATH + "' is missing");
         } catch (CorruptLogException corrupt) {
             first = corrupt;
         }
         Checkpoint copy = copy(files, first);
-        damage.found(PATH, first.getMessage() + "; its copy '" + COPY + "' is read instead");
+        damage.found(PATH, first.getMessage() + "; using its copy '" + COPY + "' instead");
         return copy;
     }
 
@@ -140,7 +143,7 @@ public record Checkpoint(
                 first.getMessage()
                         + ", and "
                         + second
-                        + ": without them nobody knows which logs there are; nothing was changed;"
+                        + ": the list of logs is unknown without them, and no file was changed;"
                         + " restore the engine's whole directory from a backup, and check the disk",
                 PATH,
                 -1,
@@ -171,7 +174,7 @@ public record Checkpoint(
         }
     }
 
-    /** Replaces what is there, and its copy; durable when this returns. */
+    /** Replaces the checkpoint file and its copy. Both are durable when this method returns. */
     public void write(FileLayer files) throws IOException {
         ByteBuffer body = body();
         ByteBuffer header = FileType.CHECKPOINT.header();
@@ -226,12 +229,12 @@ public record Checkpoint(
         return new Entry(number, id, start, cut.extentBase < 0 ? Cut.NONE : cut, packed);
     }
 
-    /** Bytes of {@link #putName}. */
+    /** Returns the number of bytes that {@link #putName} writes. */
     public static int nameSize(LogId id) {
         return 16 + 4 + 4 + 2 + id.tenant().name().length();
     }
 
-    /** Writes a log's names. */
+    /** Serializes a log id. */
     public static void putName(ByteBuffer target, LogId id) {
         UUID topic = id.topicId().uuid();
         target.putLong(topic.getMostSignificantBits()).putLong(topic.getLeastSignificantBits());
@@ -241,7 +244,7 @@ public record Checkpoint(
         target.putShort((short) tenant.length).put(tenant);
     }
 
-    /** Reads a log's names. */
+    /** Deserializes a log id. */
     public static LogId name(ByteBuffer source) {
         var topic = new TopicId(new UUID(source.getLong(), source.getLong()));
         int partition = source.getInt();

@@ -18,15 +18,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 
 /**
- * One file of the commit log: a header, then frames back to back, then zeros or what a former life
- * of the file left, which fails the frames' salted CRCs. It is made, or made of one that is no
- * longer needed, before it is; its first frame begins it and says where the file before it ends.
+ * One file of the commit log. It holds a header and consecutive frames, followed by zeros or, in a
+ * recycled file, by stale frames that fail their salted CRCs.
+ *
+ * <p>A file is normally created or recycled before it is needed. Its first frame marks it as in
+ * use, and records where the earlier files end.
  */
 public final class CommitFile implements FrameFile {
-    /** Where the first frame lies, which begins the file. */
+    /** The position of the first frame, which marks the file as in use. */
     public static final long FIRST_FRAME = FileType.HEADER;
 
-    /** The directory of all of them. */
+    /** The directory that holds the commit files. */
     public static final String DIRECTORY = "commit";
 
     private static final String SUFFIX = ".commit";
@@ -40,16 +42,16 @@ public final class CommitFile implements FrameFile {
     private boolean begun;
     private final Map<Long, Long> earlierEnds = new HashMap<>();
 
-    /** Frames that some log still reads from this file. */
+    /** The number of frames in this file that a log still references. */
     public final AtomicInteger liveFrames = new AtomicInteger();
 
-    /** Whether a write or force of it failed: nobody knows what is on the disk. */
+    /** True if a write or force of this file failed, so that its content on disk is unknown. */
     public boolean failed;
 
-    /** Where it ends, once it no longer grows. */
+    /** The end of the valid frames. Set when the file is no longer the active one. */
     public long end;
 
-    /** Of a file found at start: up to where something proves that it was forced. */
+    /** For a file found at startup, the position up to which it is known to have been forced. */
     public long provenEnd;
 
     private CommitFile(long number, long salt, SharedFile shared) {
@@ -58,29 +60,29 @@ public final class CommitFile implements FrameFile {
         this.shared = shared;
     }
 
-    /** Is told of every frame, in order. */
+    /** Receives the frames of a file in order. */
     public interface Visitor {
         /**
-         * One frame that passed its CRC.
+         * Called for a frame that passed its CRC.
          *
-         * @param frame header at index 0, payload after it; borrowed
-         * @param position of the payload in the file
+         * @param frame the header at index 0, followed by the payload; borrowed
+         * @param position the position of the payload in the file
          */
         void frame(CommitFile file, ByteBuffer frame, long position) throws IOException;
 
         /**
-         * Bytes that were durable and are no valid frames any more.
+         * Called for a range that was durable but no longer holds valid frames.
          *
-         * @param header of the frame that was there, if that at least passes its CRC
+         * @param header the header of the damaged frame, or null if the header also fails its CRC
          */
         void lost(CommitFile file, long from, long to, @Nullable ByteBuffer header)
                 throws IOException;
     }
 
-    /** Makes a file with {@code allocated} bytes; durable when this returns. */
+    /** Creates a file of {@code allocated} bytes. It is durable when this method returns. */
     public static CommitFile create(FileLayer files, long number, long salt, long allocated)
             throws IOException {
-        files.delete(path(number)); // of an attempt that failed
+        files.delete(path(number)); // left by a failed attempt
         StorageFile file = files.open(path(number), OpenMode.CREATE_NEW);
         try {
             prepare(file, number, salt, allocated);
@@ -93,9 +95,9 @@ public final class CommitFile implements FrameFile {
     }
 
     /**
-     * Makes a new file of this one, which nobody needs or reads any more: no checkpoint names it,
-     * and its header is another's before its name is. Durable when this returns; this one is closed
-     * then, or if that fails.
+     * Reuses this file as a new commit file. No checkpoint or reader may still reference it. The
+     * new header is forced before the file is renamed, and the result is durable when this method
+     * returns. This instance is closed even if the method fails.
      */
     public CommitFile recycle(FileLayer files, long newNumber, long newSalt, long allocated)
             throws IOException {
@@ -119,7 +121,7 @@ public final class CommitFile implements FrameFile {
         file.force();
     }
 
-    /** Opens a file that is there. */
+    /** Opens an existing file. */
     public static CommitFile open(FileLayer files, long number) throws IOException {
         StorageFile file = files.open(path(number), OpenMode.WRITE);
         ByteBuffer header = FileType.COMMIT.read(file);
@@ -127,7 +129,8 @@ public final class CommitFile implements FrameFile {
             throw new CorruptLogException(
                     "file '"
                             + file.path()
-                            + "' says at position 8 that it is commit file "
+                            + "' has the wrong file number at position 8: its header belongs to"
+                            + " commit file "
                             + header.getLong(NUMBER));
         }
         var opened = new CommitFile(number, header.getLong(SALT), new SharedFile(file));
@@ -136,8 +139,8 @@ public final class CommitFile implements FrameFile {
     }
 
     /**
-     * A file whose first frame was lost after it was durable was begun all the same: later frames
-     * say so.
+     * Reads the first frame. If that frame was damaged after it became durable, later frames prove
+     * that the file was in use.
      */
     private void readBegin() throws IOException {
         var frames = new FrameWalk(shared.file(), salt, shared.file().size());
@@ -154,7 +157,7 @@ public final class CommitFile implements FrameFile {
         }
     }
 
-    /** The number in a file's name, -1 if it is no commit file. */
+    /** Returns the number in a file name, or -1 if it is not the name of a commit file. */
     public static long numberOf(String name) {
         if (!name.endsWith(SUFFIX)) {
             return -1;
@@ -162,36 +165,39 @@ public final class CommitFile implements FrameFile {
         return Long.parseLong(name.substring(0, name.length() - SUFFIX.length()));
     }
 
-    /** The path of a file by its number. */
+    /** Returns the path of the commit file with the given number. */
     public static String path(long number) {
         String digits = Long.toString(number);
         return DIRECTORY + "/" + "0".repeat(Math.max(0, 10 - digits.length())) + digits + SUFFIX;
     }
 
-    /** Files are numbered in the order in which they were made. */
+    /** Returns the file's number. Files are numbered in the order of their creation. */
     public long number() {
         return number;
     }
 
-    /** What its frames' CRCs begin with. */
+    /** Returns the salt that is included in the CRC of each frame. */
     public long salt() {
         return salt;
     }
 
-    /** Whether anything was ever written to it. */
+    /** Returns true if the file already held frames when it was opened. */
     public boolean begun() {
         return begun;
     }
 
-    /** Where files before this one end, by number: nothing after that is valid. */
+    /**
+     * Returns the end positions of earlier files by file number. Bytes after these positions are
+     * invalid.
+     */
     public Map<Long, Long> earlierEnds() {
         return earlierEnds;
     }
 
     /**
-     * The first frame of this file, ready to be written at {@link #FIRST_FRAME}.
+     * Returns the first frame of this file, ready to be written at {@link #FIRST_FRAME}.
      *
-     * @param earlier all files before it that are still there
+     * @param earlier all earlier files that still exist
      */
     public ByteBuffer begin(Collection<CommitFile> earlier, CRC32C crc, ByteBuffer scratch) {
         ByteBuffer frame = ByteBuffer.allocate(Frame.SIZE + earlier.size() * END_ENTRY);
@@ -225,14 +231,15 @@ public final class CommitFile implements FrameFile {
     }
 
     /**
-     * Visits all frames. What fails its CRC and was durable once is passed over, to the next frame
-     * that passes; the rest is a torn tail. If that tail contains intact frames, the file is
-     * truncated before them, which the caller must force. Otherwise a later scan that skips a
-     * damaged frame could find them, and they would replace what was appended in the meantime.
+     * Visits all frames. If a frame was durable and fails its CRC, the scan skips to the next valid
+     * frame. Any other invalid frame starts a torn tail. If that tail contains intact frames, the
+     * file is truncated before them, which the caller must force. Otherwise a later scan that skips
+     * a damaged frame could find them, and they would replace data that was appended in the
+     * meantime.
      *
-     * @param durable the file was durable at least up to here
-     * @param end no frame lies past this
-     * @return where the valid frames end
+     * @param durable a position up to which the file is known to have been durable
+     * @param end the position by which all frames end
+     * @return the end of the valid frames
      */
     public long scan(long durable, long end, Visitor visitor) throws IOException {
         var frames = new FrameWalk(shared.file(), salt, end);

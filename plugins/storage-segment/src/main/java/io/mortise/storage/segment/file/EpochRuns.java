@@ -6,17 +6,21 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Which leader epochs the batches of an extent carry, by position: a batch's own CRC leaves its
- * epoch out. A run is of one epoch, up to the next run. Immutable.
+ * The leader epochs of an extent's batches by position. They are recorded separately because a
+ * batch's CRC does not cover its epoch. A run is a range of batches with the same epoch, and ends
+ * where the next run starts. Immutable.
  */
 public final class EpochRuns {
-    /** Of batches that may carry any epoch. */
+    /** The epoch of a run whose batches may have any epoch. */
     public static final int UNKNOWN = Integer.MIN_VALUE;
 
-    /** Nothing is known. */
+    /** The instance without runs, which allows any epoch. */
     public static final EpochRuns NONE = new EpochRuns(new int[0], new int[0]);
 
-    /** As many as a sector has room for; the last one is of unknown epochs. */
+    /**
+     * The maximum number of runs, which fits into a sector. The last possible run has an unknown
+     * epoch.
+     */
     private static final int MOST = 56;
 
     private final int[] positions;
@@ -27,7 +31,7 @@ public final class EpochRuns {
         this.epochs = epochs;
     }
 
-    /** From {@code position} on all batches carry {@code epoch}. */
+    /** Returns runs in which all batches from {@code position} on have {@code epoch}. */
     public EpochRuns with(int position, int epoch) {
         int kept = before(position);
         if (kept == MOST || (kept > 0 && epochs[kept - 1] == epoch)) {
@@ -40,24 +44,24 @@ public final class EpochRuns {
         return new EpochRuns(newPositions, newEpochs);
     }
 
-    /** Nothing lies at {@code position} or behind it. */
+    /** Returns these runs without those that start at or after {@code position}. */
     public EpochRuns cut(int position) {
         return prefix(before(position));
     }
 
-    /** The epoch of the batch at {@code position}. */
+    /** Returns the epoch of the batch at {@code position}, or {@link #UNKNOWN}. */
     public int at(int position) {
         int run = before(position + 1) - 1;
         return run < 0 ? UNKNOWN : epochs[run];
     }
 
-    /** Whether a batch at {@code position} may carry {@code epoch}. */
+    /** Returns true if a batch at {@code position} may have {@code epoch}. */
     public boolean allow(int position, int epoch) {
         int expected = at(position);
         return expected == UNKNOWN || expected == epoch;
     }
 
-    /** Runs that begin before {@code position}. */
+    /** Returns the number of runs that start before {@code position}. */
     private int before(int position) {
         int count = positions.length;
         while (count > 0 && positions[count - 1] >= position) {
@@ -72,7 +76,7 @@ public final class EpochRuns {
                 : new EpochRuns(Arrays.copyOf(positions, count), Arrays.copyOf(epochs, count));
     }
 
-    /** Bytes of {@link #put}. */
+    /** Returns the number of bytes that {@link #put} writes. */
     int size() {
         return 4 + 8 * positions.length;
     }
@@ -84,7 +88,9 @@ public final class EpochRuns {
         }
     }
 
-    /** Bytes of the runs that lie at {@code at}; -1 if these are none. */
+    /**
+     * Returns the size of the serialized runs at index {@code at}, or -1 if their count is invalid.
+     */
     static int size(ByteBuffer source, int at) {
         int count = source.getInt(at);
         return count < 0 || count > MOST ? -1 : 4 + 8 * count;

@@ -14,15 +14,15 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * One file of one log: a page with header and marks, then batches back to back; once sealed, the
- * index of its blocks and a trailer. All positions but those of the file itself count from {@link
- * #DATA}.
+ * The format of an extent's file. It holds a page with the header and the marks, followed by
+ * consecutive batches. A sealed file ends with a block index and a trailer. Positions within an
+ * extent are relative to {@link #DATA}; file positions are absolute.
  */
 public final class ExtentFile {
-    /** The directory of all of them. */
+    /** The directory that holds the extent files. */
     public static final String DIRECTORY = "extents";
 
-    /** Where the batches begin. */
+    /** The file position of the first batch. */
     public static final int DATA = 4096;
 
     private static final String SUFFIX = ".extent";
@@ -34,17 +34,17 @@ public final class ExtentFile {
 
     private ExtentFile() {}
 
-    /** What a sealed file says about itself. */
+    /** The content of a sealed file's trailer. */
     public record Seal(long endOffset, int size, long maxTimestampMillis, int blocks) {}
 
-    /** A file's name says whose it is. */
+    /** The name of an extent file, which consists of the log's number and the base offset. */
     public record Name(long log, long baseOffset) {
         /** The path of the file. */
         public String path() {
             return DIRECTORY + "/" + log + "-" + baseOffset + SUFFIX;
         }
 
-        /** Reads a name back; null if it is no extent's. */
+        /** Parses a file name, or returns null if it is not the name of an extent file. */
         public static @Nullable Name parse(String name) {
             int dash = name.indexOf('-');
             if (dash < 0 || !name.endsWith(SUFFIX)) {
@@ -56,7 +56,7 @@ public final class ExtentFile {
         }
     }
 
-    /** Makes a file with a header; nothing is forced. */
+    /** Creates a file with a header, without forcing it. */
     public static StorageFile create(FileLayer files, String path, Name name) throws IOException {
         StorageFile file = files.open(path, OpenMode.WRITE);
         file.truncate(0);
@@ -72,10 +72,10 @@ public final class ExtentFile {
     }
 
     /**
-     * Writes the header anew, which says no more than the name, if a trailer or a mark shows that
-     * the file was durable with it. Durable when this returns.
+     * Rewrites the header from the file's name, if a trailer or a mark proves that the header was
+     * once durable. The new header is durable when this method returns.
      *
-     * @return whether it did
+     * @return true if the header was rewritten
      */
     public static boolean mend(FileLayer files, Name name) throws IOException {
         try (StorageFile file = files.open(name.path(), OpenMode.WRITE)) {
@@ -91,7 +91,8 @@ public final class ExtentFile {
     }
 
     /**
-     * Opens a file that is there and checks whose it is; null if its creation was never completed.
+     * Opens an existing file and checks that its header matches its name. Returns null if the
+     * file's creation never completed.
      */
     public static @Nullable StorageFile open(FileLayer files, Name name) throws IOException {
         StorageFile file = files.open(name.path(), OpenMode.WRITE);
@@ -105,7 +106,8 @@ public final class ExtentFile {
                 throw new CorruptLogException(
                         "file '"
                                 + file.path()
-                                + "' says at position 8 that it is extent "
+                                + "' has the wrong log number or base offset at position 8: its"
+                                + " header belongs to extent "
                                 + header.getLong(LOG)
                                 + "-"
                                 + header.getLong(BASE));
@@ -118,8 +120,9 @@ public final class ExtentFile {
     }
 
     /**
-     * Writes index and trailer behind the batches, cuts what was allocated beyond, and forces:
-     * batches first, so that a trailer never vouches for batches that were lost.
+     * Removes the preallocated space, and writes the index and the trailer after the batches. The
+     * batches are forced before the trailer, so that a trailer never describes batches that were
+     * lost.
      */
     public static void seal(
             StorageFile file, Name name, Seal seal, long[] offsets, int[] positions, int[] crcs)
@@ -142,7 +145,7 @@ public final class ExtentFile {
         file.force();
     }
 
-    /** What the trailer says; null if the file has no trailer that passes. */
+    /** Reads the trailer, or returns null if the file has no valid trailer. */
     public static @Nullable Seal sealOf(StorageFile file, Name name) throws IOException {
         long size = file.size();
         if (size < DATA + TRAILER) {
@@ -163,7 +166,9 @@ public final class ExtentFile {
         return DATA + seal.size + (long) seal.blocks * ENTRY + TRAILER == size ? seal : null;
     }
 
-    /** Reads the index of a sealed file into the arrays; false if it fails its CRC. */
+    /**
+     * Reads the index of a sealed file into the arrays. Returns false if the index fails its CRC.
+     */
     public static boolean index(
             StorageFile file, Name name, Seal seal, long[] offsets, int[] positions, int[] crcs)
             throws IOException {
@@ -182,7 +187,10 @@ public final class ExtentFile {
         return true;
     }
 
-    /** A block's CRC as the index has it: it fits this block of this extent only. */
+    /**
+     * Returns a block's CRC as the index stores it: salted, so that it matches only this block of
+     * this extent.
+     */
     public static int salted(int crc, Name name, int position) {
         long salt = (name.log * 31 + name.baseOffset) * 31 + position;
         return crc ^ (int) salt ^ (int) (salt >>> 32);

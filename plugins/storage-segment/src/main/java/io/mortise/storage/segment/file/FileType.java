@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The kinds of files, and the 64 bytes that each begins with: magic, version, fields of the kind,
- * CRC-32C.
+ * The types of files that the engine writes. Each file starts with a header of 64 bytes: magic
+ * number, version, type-specific fields and CRC-32C.
  */
 public enum FileType {
     META(0x4D4F534D),
@@ -20,15 +20,15 @@ public enum FileType {
     CHECKPOINT(0x4D4F534B),
     PACK(0x4D4F5350);
 
-    /** Bytes of the header. */
+    /** The size of the header in bytes. */
     public static final int HEADER = 64;
 
-    /** Where the kind's own fields begin. */
+    /** The position of the type-specific fields. */
     public static final int FIELDS = 8;
 
     private static final int CRC = 60;
 
-    /** Version of all formats; one that was never released is not read. */
+    /** The version of all file formats. Versions that were never released cannot be read. */
     private static final int VERSION = 3;
 
     private final int magic;
@@ -37,20 +37,19 @@ public enum FileType {
         this.magic = magic;
     }
 
-    /** A header whose own fields are zero. */
+    /** Returns a new header whose type-specific fields are zero. */
     public ByteBuffer header() {
         return ByteBuffer.allocate(HEADER).putInt(0, magic).putInt(4, VERSION);
     }
 
-    /** Puts the CRC and gives the header ready to be written. */
+    /** Sets the header's CRC and returns the header, ready to be written. */
     public static ByteBuffer finished(ByteBuffer header) {
         header.putInt(CRC, crc(header));
         return header.clear();
     }
 
     /**
-     * Whether the file is too short for a header or has zeros there: its creation was never
-     * completed.
+     * Returns true if the file's creation never completed: its header is incomplete or all zeros.
      */
     public static boolean unfinished(StorageFile file) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(HEADER);
@@ -63,11 +62,7 @@ public enum FileType {
         int read = file.read(header, 0);
         if (read < HEADER || header.getInt(0) != magic) {
             throw new CorruptLogException(
-                    "file '"
-                            + file.path()
-                            + "' does not begin as a "
-                            + this
-                            + " file does, at position 0",
+                    "file '" + file.path() + "' has no valid " + this + " header at position 0",
                     file.path(),
                     -1,
                     -1);
@@ -90,7 +85,8 @@ public enum FileType {
                             + VERSION
                             + " only: it was written by "
                             + (found > VERSION ? "a newer release" : "a build before 0.1.0")
-                            + "; start the release that wrote it, or restore a backup of this one");
+                            + "; start the release that wrote it, or restore a backup made by this"
+                            + " release");
         }
         return header.clear();
     }

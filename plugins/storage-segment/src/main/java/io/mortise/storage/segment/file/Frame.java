@@ -6,30 +6,39 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The 48 bytes before each payload in the commit log. The CRC begins with the file's salt and the
- * frame's position, so a frame that lies where it was not written, or was left by an older file,
- * fails.
+ * The header of 48 bytes that precedes each payload in the commit log. The CRC covers the file's
+ * salt and the frame's position, so a misplaced frame, or a stale frame in a recycled file, fails
+ * its check.
  */
 public final class Frame {
-    /** Bytes of a frame's header. */
+    /** The size of a frame's header in bytes. */
     public static final int SIZE = 48;
 
-    /** Payload: batches of a log. */
+    /** The frame type whose payload is batches of a log. */
     public static final byte DATA = 1;
 
-    /** Payload: the names of a new log; the base offset is its start. */
+    /**
+     * The frame type that creates a log. The payload is the log id, and the base offset is the
+     * log's start offset.
+     */
     public static final byte CREATE = 2;
 
-    /** The log is gone. */
+    /** The frame type that deletes a log. */
     public static final byte DELETE = 3;
 
-    /** The log starts at the base offset. */
+    /** The frame type that sets the log's start offset to the base offset. */
     public static final byte START = 4;
 
-    /** The log ends at the base offset: frames before this one are void from there on. */
+    /**
+     * The frame type that truncates a log at the base offset. Data in earlier frames is invalid
+     * from that offset on.
+     */
     public static final byte TRUNCATE = 5;
 
-    /** The first of its file. Payload: number and end (8 each) of all files before it. */
+    /**
+     * The type of the first frame of a file. The payload is the number and the end position (8
+     * bytes each) of every earlier file.
+     */
     public static final byte BEGIN = 6;
 
     private static final int CRC = 0;
@@ -55,10 +64,10 @@ public final class Frame {
     }
 
     /**
-     * Puts the CRC and makes the whole frame the buffer's remaining bytes.
+     * Sets the CRCs, and sets the buffer's position and limit to the whole frame.
      *
-     * @param durable up to where the file was durable before this frame: what fails its CRC before
-     *     that was damaged later and is no torn tail
+     * @param durable the position up to which the file was durable before this frame. A frame
+     *     before that position that fails its CRC was damaged later, and is not a torn tail.
      */
     public static void finish(
             ByteBuffer frame,
@@ -74,7 +83,9 @@ public final class Frame {
         frame.limit(SIZE + length(frame)).position(0);
     }
 
-    /** Whether the frame at index 0, wholly in the buffer, passes its CRC. */
+    /**
+     * Returns true if the frame at index 0 passes its CRC. The buffer must hold the whole frame.
+     */
     public static boolean passes(
             ByteBuffer frame, long salt, long position, CRC32C crc, ByteBuffer scratch) {
         return frame.getInt(CRC) == crc(frame, salt, position, crc, scratch);
@@ -90,41 +101,42 @@ public final class Frame {
         return (int) crc.getValue();
     }
 
-    /** Bytes of the payload. */
+    /** Returns the size of the payload in bytes. */
     public static int length(ByteBuffer frame) {
         return frame.getInt(LENGTH);
     }
 
-    /** One of the types above. */
+    /** Returns the frame type, such as {@link #DATA}. */
     public static byte type(ByteBuffer frame) {
         return frame.get(TYPE);
     }
 
-    /** The leader epoch of the last append in it. */
+    /** Returns the leader epoch of the last append in the frame. */
     public static int epoch(ByteBuffer frame) {
         return frame.getInt(EPOCH);
     }
 
-    /** The log's number in this engine. */
+    /** Returns the number by which this engine identifies the frame's log. */
     public static long log(ByteBuffer frame) {
         return frame.getLong(LOG);
     }
 
-    /** First offset. */
+    /** Returns the frame's base offset. */
     public static long base(ByteBuffer frame) {
         return frame.getLong(BASE);
     }
 
-    /** Up to where the file was durable when the frame was written. */
+    /** Returns the position up to which the file was durable when the frame was written. */
     public static long durable(ByteBuffer frame) {
         return frame.getLong(DURABLE);
     }
 
     /**
-     * The first index from {@code from} on where a whole header of a known type may lie; -1 if
-     * there is none. Each start searches the unused megabytes of the commit log with it.
+     * Returns the first index at or after {@code from} at which a complete header of a known type
+     * may start, or -1 if there is none. Every startup searches the unused megabytes of the commit
+     * log with this method.
      *
-     * @param bytes on the heap
+     * @param bytes a heap buffer
      */
     static int find(ByteBuffer bytes, int from) {
         byte[] array = bytes.array();
@@ -137,7 +149,10 @@ public final class Frame {
         return -1;
     }
 
-    /** Whether a header of a frame with at most {@code greatest} bytes of payload lies here. */
+    /**
+     * Returns true if index {@code at} holds a valid header of a frame with at most {@code
+     * greatest} bytes of payload.
+     */
     public static boolean headerPasses(
             ByteBuffer bytes,
             int at,
@@ -155,7 +170,7 @@ public final class Frame {
                 && (type & 0xFFFFFF) == headerCrc(bytes, at, salt, position, crc, scratch);
     }
 
-    /** The low 24 bits of the CRC of what the header says. */
+    /** Returns the low 24 bits of the CRC of the header's fields. */
     private static int headerCrc(
             ByteBuffer bytes, int at, long salt, long position, CRC32C crc, ByteBuffer scratch) {
         crc.reset();
@@ -165,7 +180,7 @@ public final class Frame {
         return (int) crc.getValue() & 0xFFFFFF;
     }
 
-    /** One past the last offset. */
+    /** Returns the offset after the frame's last record. */
     public static long end(ByteBuffer frame) {
         return frame.getLong(END);
     }

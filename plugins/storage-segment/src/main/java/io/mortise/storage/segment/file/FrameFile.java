@@ -3,19 +3,22 @@
 package io.mortise.storage.segment.file;
 
 /**
- * A file whose frames are of many logs: of the commit log, or a pack. It is needed as long as some
- * log holds a piece of it.
+ * A file that holds frames of many logs: a commit file or a pack. It is needed as long as a log
+ * references a piece of it.
  */
 public sealed interface FrameFile permits CommitFile, PackFile {
-    /** The open file. */
+    /** Returns the open file. */
     SharedFile shared();
 
-    /** Frames of a file with a greater number were written later; all packs have 0. */
+    /**
+     * Returns the file's rank in write order: frames of a file with a greater value were written
+     * later. All packs return 0.
+     */
     long order();
 
-    /** A log reads {@code bytes} of it from now on. */
+    /** Records that a log now references {@code bytes} of this file. */
     void hold(int bytes);
 
-    /** A log reads {@code bytes} of it no more. */
+    /** Records that a log no longer references {@code bytes} of this file. */
     void letGo(int bytes);
 }

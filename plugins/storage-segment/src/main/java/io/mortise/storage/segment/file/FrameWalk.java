@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Finds frames in a file of frames. One thread. */
+/** Finds and validates the frames in a file. Not thread-safe. */
 final class FrameWalk {
     private static final int GREATEST_FRAME = 64 << 20;
     private static final int WINDOW = 128 << 10;
@@ -29,7 +29,10 @@ final class FrameWalk {
         this.end = end;
     }
 
-    /** The frame that begins here, at index 0 of the result, which is valid until the next call. */
+    /**
+     * Returns the frame at {@code position}, or null if there is no valid one. The frame is at
+     * index 0 of the result, which is valid until the next call.
+     */
     @Nullable ByteBuffer at(long position) throws IOException {
         ByteBuffer header = header(position);
         if (header == null || Frame.length(header) > GREATEST_FRAME) {
@@ -39,7 +42,7 @@ final class FrameWalk {
         return frame != null && Frame.passes(frame, salt, position, crc, scratch) ? frame : null;
     }
 
-    /** The header that lies here, if it passes. */
+    /** Returns the frame header at {@code position}, or null if there is no valid one. */
     @Nullable ByteBuffer header(long position) throws IOException {
         long greatest = end - position - Frame.SIZE;
         ByteBuffer header = greatest < 0 ? null : bytes(position, Frame.SIZE);
@@ -49,7 +52,10 @@ final class FrameWalk {
                 : null;
     }
 
-    /** Where the next frame begins, from {@code position} on; -1 if there is none. */
+    /**
+     * Returns the position of the first valid frame at or after {@code position}, or -1 if there is
+     * none.
+     */
     long next(long position) throws IOException {
         ByteBuffer searched = ByteBuffer.allocate(WINDOW);
         for (long from = position; from + Frame.SIZE <= end; from += WINDOW - Frame.SIZE + 1) {
@@ -68,8 +74,9 @@ final class FrameWalk {
     }
 
     /**
-     * Where the frame behind the one at {@code position} begins, which fails its CRC: where that
-     * one's header says, or where the next good one is found; -1 if there is none.
+     * Returns the position of the frame that follows the invalid frame at {@code position}, or -1
+     * if there is none. Uses the length in the invalid frame's header if possible, and otherwise
+     * searches.
      */
     long behind(long position) throws IOException {
         ByteBuffer header = header(position);
@@ -78,8 +85,8 @@ final class FrameWalk {
     }
 
     /**
-     * Whether a frame from {@code position} on was written when the file was durable past {@code
-     * at}. Its header is enough: the round that was being written last may be torn.
+     * Returns true if a frame at or after {@code position} was written when the file was durable
+     * beyond {@code at}. A valid header is sufficient, because the last round may be torn.
      */
     boolean provesDurable(long position, long at) throws IOException {
         long next = position;
@@ -97,7 +104,8 @@ final class FrameWalk {
     }
 
     /**
-     * So many bytes from there on, of a window that moves forward; null if the file ends before.
+     * Returns {@code length} bytes at {@code position} as a slice of the read window, or null if
+     * the file is too short.
      */
     private @Nullable ByteBuffer bytes(long position, int length) throws IOException {
         if (position < windowStart || position + length > windowStart + window.limit()) {

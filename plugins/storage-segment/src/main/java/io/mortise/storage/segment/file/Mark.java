@@ -12,22 +12,22 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * What an extent's file says of its own bytes while it grows, in the sectors behind its header,
- * used in turn. Bytes that no mark vouches for are no data, whatever they look like: they may be
- * left from a torn write or from the file's former life. Positions count from {@link
- * ExtentFile#DATA}.
+ * A record of which bytes of an unsealed extent file are valid. Marks are written in rotation to
+ * the sectors after the file's header. Bytes that no mark covers are never treated as data, because
+ * they may be left from a torn write or from earlier content of the file. Positions are relative to
+ * {@link ExtentFile#DATA}.
  *
- * @param sequence of marks of this file, which says the sector
- * @param follows all of the log before this extent was durable when the mark was written: what is
- *     missing there was damaged
- * @param settled bytes below were acknowledged as durable, in this file or in the commit log: what
- *     is not there any more was damaged
- * @param durable own bytes below were durable when the mark was written, but for what is in the
- *     commit log
- * @param from first byte that was written since
- * @param to one past the last
- * @param crc of the bytes between
- * @param epochs of all batches, wherever they lie yet
+ * @param sequence the mark's sequence number in this file, which determines its sector
+ * @param follows true if the log before this extent was durable when the mark was written, so that
+ *     data missing there counts as damage
+ * @param settled bytes below this position were acknowledged as durable, in this file or in the
+ *     commit log, so that data missing there counts as damage
+ * @param durable bytes below this position were durable in this file when the mark was written,
+ *     except for ranges that are in the commit log
+ * @param from the position of the first byte that was written since then
+ * @param to the position after the last byte that was written since then
+ * @param crc the CRC of the bytes from {@code from} to {@code to}
+ * @param epochs the leader epochs of all batches of the extent, wherever they are stored
  */
 public record Mark(
         long sequence,
@@ -42,12 +42,12 @@ public record Mark(
     private static final int SECTORS = ExtentFile.DATA / SECTOR - 1;
     private static final int SIZE = 36;
 
-    /** Whether the file had been forced when the mark was written. */
+    /** Returns true if the file had been forced before this mark was written. */
     boolean finished() {
         return durable > 0;
     }
 
-    /** Writes into the next sector; nothing is forced. */
+    /** Writes this mark to its sector, without forcing it. */
     public void write(StorageFile file, Name name) throws IOException {
         ByteBuffer mark = ByteBuffer.allocate(SIZE + epochs.size());
         mark.putInt(0).putLong(sequence);
@@ -58,10 +58,11 @@ public record Mark(
     }
 
     /**
-     * Has all marks say that own bytes end at {@code end}, where the file is about to be cut: none
-     * is left that says more. All before the extent is durable. Nothing is forced.
+     * Overwrites all marks to state that the data ends at {@code end}, where the file is about to
+     * be truncated, so that no remaining mark claims more. The log before the extent must be
+     * durable. Does not force the file.
      *
-     * @return the last mark's sequence
+     * @return the sequence number of the last mark
      */
     public static long settle(StorageFile file, Name name, long sequence, int end, EpochRuns epochs)
             throws IOException {
@@ -71,7 +72,7 @@ public record Mark(
         return sequence + SECTORS;
     }
 
-    /** All that pass their CRC, in no order. */
+    /** Returns all marks that pass their CRC, in no particular order. */
     public static List<Mark> read(StorageFile file, Name name) throws IOException {
         ByteBuffer page = ByteBuffer.allocate(ExtentFile.DATA);
         var ignored = file.read(page, 0);

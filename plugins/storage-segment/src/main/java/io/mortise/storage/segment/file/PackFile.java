@@ -13,12 +13,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 
 /**
- * A pack: what many small logs had in the commit log, moved to a file that is never changed. A
- * header, frames back to back as the commit log has them, a trailer. Which of its frames are
- * needed, the checkpoint says.
+ * An immutable file that holds the data of many small logs after it has left the commit log. It
+ * consists of a header, consecutive frames in the commit log's format, and a trailer. The
+ * checkpoint records which frames are live.
  */
 public final class PackFile implements FrameFile {
-    /** The directory of all of them. */
+    /** The directory that holds the packs. */
     public static final String DIRECTORY = "packs";
 
     static final int NUMBER = FileType.FIELDS;
@@ -33,14 +33,14 @@ public final class PackFile implements FrameFile {
     private final SharedFile shared;
     private final AtomicLong live = new AtomicLong();
 
-    /** A file whose frames and what is around them have {@code bytes}. */
+    /** Wraps an open pack whose total file size is {@code bytes}. */
     PackFile(long number, long bytes, SharedFile shared) {
         this.number = number;
         this.bytes = bytes;
         this.shared = shared;
     }
 
-    /** The number in a file's name, -1 if it is no pack. */
+    /** Returns the number in a file name, or -1 if it is not the name of a pack. */
     public static long numberOf(String name) {
         if (!name.endsWith(SUFFIX)) {
             return -1;
@@ -48,15 +48,15 @@ public final class PackFile implements FrameFile {
         return Long.parseLong(name.substring(0, name.length() - SUFFIX.length()));
     }
 
-    /** The path of a pack by its number. */
+    /** Returns the path of the pack with the given number. */
     public static String path(long number) {
         String digits = Long.toString(number);
         return DIRECTORY + "/" + "0".repeat(Math.max(0, 10 - digits.length())) + digits + SUFFIX;
     }
 
     /**
-     * Opens a pack that is there, or takes an empty file's place for one that is gone: what was in
-     * it is refused piece by piece, not all logs.
+     * Opens a pack. A missing pack is replaced by an empty file, so that only reads of its ranges
+     * fail, rather than all logs.
      */
     public static PackFile open(FileLayer files, long number) throws IOException {
         StorageFile file = files.open(path(number), OpenMode.WRITE);
@@ -64,10 +64,10 @@ public final class PackFile implements FrameFile {
     }
 
     /**
-     * Checks header and trailer.
+     * Checks the header and the trailer.
      *
-     * @throws CorruptLogException if one is not as it was written
-     * @throws IOException also if it is of another version
+     * @throws CorruptLogException if either is damaged
+     * @throws IOException if the file cannot be read or has another format version
      */
     public void check() throws IOException {
         StorageFile file = shared.file();
@@ -81,14 +81,17 @@ public final class PackFile implements FrameFile {
                         && trailer.getLong(0) == at;
         if (header.getLong(NUMBER) != number || !good) {
             throw new CorruptLogException(
-                    "file '" + file.path() + "' does not begin or end as pack " + number + " does",
+                    "file '"
+                            + file.path()
+                            + "' does not have a valid header and trailer for pack "
+                            + number,
                     file.path(),
                     -1,
                     -1);
         }
     }
 
-    /** The bytes behind the frames. */
+    /** Returns the trailer for frames that end at position {@code end}. */
     static ByteBuffer trailer(long end, int frames, long salt) {
         ByteBuffer trailer = ByteBuffer.allocate(TRAILER).putLong(0, end).putInt(8, frames);
         trailer.putInt(TRAILER - 8, TRAILER_MAGIC);
@@ -102,17 +105,17 @@ public final class PackFile implements FrameFile {
         return (int) crc.getValue();
     }
 
-    /** Packs are numbered in the order in which they were made. */
+    /** Returns the pack's number. Packs are numbered in the order of their creation. */
     public long number() {
         return number;
     }
 
-    /** Bytes of the file. */
+    /** Returns the size of the file in bytes. */
     public long bytes() {
         return bytes;
     }
 
-    /** Bytes that some log still reads. */
+    /** Returns the number of bytes that logs still reference. */
     public long liveBytes() {
         return live.get();
     }

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Makes one pack: frames are gathered and written in runs, forced once. One thread. */
+/**
+ * Writes one pack. Frames are buffered and written in large runs, and the file is forced once. Not
+ * thread-safe.
+ */
 public final class PackWriter {
     private static final int RUN = 1 << 20;
 
@@ -24,27 +27,27 @@ public final class PackWriter {
     private long written;
     private int frames;
 
-    /** Begins a file of this number, which was never durable. */
+    /** Creates the pack file. No durable pack may have had this number. */
     public PackWriter(FileLayer files, long number, long salt) throws IOException {
         this.files = files;
         this.number = number;
         this.salt = salt;
-        files.delete(PackFile.path(number)); // of an attempt that failed
+        files.delete(PackFile.path(number)); // left by a failed attempt
         file = files.open(PackFile.path(number), OpenMode.CREATE_NEW);
         ByteBuffer header = FileType.PACK.header();
         header.putLong(PackFile.NUMBER, number).putLong(PackFile.SALT, salt);
         run.put(FileType.finished(header));
     }
 
-    /** Bytes so far. */
+    /** Returns the number of bytes added so far, including the header. */
     public long size() {
         return written + run.position();
     }
 
     /**
-     * Adds a frame; returns where its payload lies.
+     * Adds a frame and returns the file position of its payload.
      *
-     * @param payload borrowed; all that remains
+     * @param payload a borrowed buffer whose remaining bytes are copied
      */
     public long add(long log, int epoch, long base, long end, ByteBuffer payload)
             throws IOException {
@@ -78,7 +81,7 @@ public final class PackWriter {
         run.clear();
     }
 
-    /** Ends the file, which is durable when this returns. */
+    /** Writes the trailer. The file is durable when this method returns. */
     public PackFile seal() throws IOException {
         ByteBuffer trailer = PackFile.trailer(size(), frames, salt);
         require(trailer.capacity());
@@ -89,13 +92,13 @@ public final class PackWriter {
         return new PackFile(number, written, new SharedFile(file));
     }
 
-    /** Nothing of it is needed: something failed. */
+    /** Closes and deletes the incomplete file after a failure. */
     public void abandon() {
         try {
             file.close();
             files.delete(PackFile.path(number));
         } catch (IOException ignored) {
-            // no checkpoint names it, so the next start deletes it
+            // No checkpoint references the file, so the next startup deletes it.
         }
     }
 }

@@ -9,16 +9,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Makes durable what a dead process left. After a force that failed, an operating system may count
- * bytes as written that it has in memory only, and a later force would pass over them: so they are
- * written again before they are forced.
+ * Makes the bytes that a crashed process wrote durable. After a failed force, the operating system
+ * may treat bytes as written although they are only in memory, and a later force would skip them.
+ * The bytes are therefore written again before they are forced.
  */
 public final class Rewrite {
     private static final int STEP = 256 << 10;
 
     private Rewrite() {}
 
-    /** Writes the bytes from {@code from} to {@code to} over themselves and forces the file. */
+    /** Rewrites the bytes from {@code from} to {@code to} in place and forces the file. */
     public static void force(StorageFile file, long from, long to) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(STEP, Math.max(0, to - from)));
         for (long at = from; at < to; at += buffer.limit()) {
@@ -27,9 +27,9 @@ public final class Rewrite {
                 throw new CorruptLogException(
                         "file '"
                                 + file.path()
-                                + "' ends before position "
+                                + "' is too short: it was written up to position "
                                 + to
-                                + ", up to where it was written",
+                                + ", but ends earlier",
                         file.path(),
                         -1,
                         -1);

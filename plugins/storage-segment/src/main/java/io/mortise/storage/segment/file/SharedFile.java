@@ -8,41 +8,42 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An open file with several users; the last one to leave closes it, whether or not its name is
- * still there.
+ * A reference-counted open file. The last release closes it, whether or not the file has been
+ * deleted.
  */
 public final class SharedFile {
     private final StorageFile file;
     private final AtomicInteger users = new AtomicInteger(1);
 
-    /** The maker is the first user. */
+    /** Wraps a file. The caller holds the first reference. */
     public SharedFile(StorageFile file) {
         this.file = file;
     }
 
-    /** The file; to be used between {@link #retain} and {@link #release} only. */
+    /** Returns the file, which may be used only between {@link #retain} and {@link #release}. */
     public StorageFile file() {
         return file;
     }
 
-    /** One more user; the caller knows that there is one already. */
+    /** Adds a reference. The caller must ensure that at least one reference still exists. */
     public SharedFile retain() {
         users.incrementAndGet();
         return this;
     }
 
-    /** Whether its maker is the only user. */
+    /** Returns true if only the creator's reference exists. */
     public boolean unshared() {
         return users.get() == 1;
     }
 
-    /** One user less. */
+    /** Releases a reference, and closes the file if it was the last one. */
     public void release() {
         if (users.decrementAndGet() == 0) {
             try {
                 file.close();
             } catch (IOException ignored) {
-                // what had to be durable was forced before; nobody uses the file any more
+                // All data that had to be durable was forced earlier, and the file is no longer
+                // used.
             }
         }
     }

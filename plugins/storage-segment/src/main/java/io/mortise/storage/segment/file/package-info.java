@@ -1,7 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The bytes in the engine's files: headers, commit frames, extent footers, checkpoints, batches.
+ * The file formats of the segment engine: file headers, commit log frames, extent files, packs and
+ * checkpoints, and the scanning of batches in files.
  */
 @NullMarked
 package io.mortise.storage.segment.file;

@@ -11,31 +11,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The open connections of a protocol that keeps nothing for each event loop; one that does has
- * {@link ServedLoops}. Any thread.
+ * The open connections of a protocol that has no state per event loop. Protocols with such state
+ * use {@link ServedLoops}. Thread-safe.
  *
- * @param <C> what the protocol keeps for a connection
+ * @param <C> the protocol's state for a connection
  */
 public final class ConnectionSet<C> {
     private final Map<Channel, C> open = new ConcurrentHashMap<>();
 
-    /** Holds a connection until its channel closes. */
+    /** Adds a connection, which is removed when its channel closes. */
     public void add(Channel channel, C connection) {
         open.put(channel, connection);
         channel.closeFuture().addListener(_ -> open.remove(channel));
     }
 
-    /** How many are open. */
+    /** Returns the number of open connections. */
     public int size() {
         return open.size();
     }
 
-    /** Calls {@code action} for each, on this thread. */
+    /** Calls {@code action} for each open connection, on the calling thread. */
     public void forEach(Consumer<C> action) {
         open.values().forEach(action);
     }
 
-    /** Blocks until all have closed, or until {@code clock} shows the deadline. */
+    /** Blocks until all connections have closed or {@code clock} reaches the deadline. */
     public void awaitClosed(Clock clock, long deadlineNanos) {
         for (Channel channel : open.keySet()) {
             long left = Math.max(0, deadlineNanos - clock.nanoTime());

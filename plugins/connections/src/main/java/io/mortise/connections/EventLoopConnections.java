@@ -17,13 +17,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * The connections of one event loop, and what they share. On that loop, but for {@link
- * #connections}.
+ * The connections of one event loop and the state that they share. All methods except {@link
+ * #connections} must be called on that loop.
  *
- * @param <C> the protocol's connection
+ * @param <C> the protocol's connection type
  */
 public abstract class EventLoopConnections<C extends OpenConnection> {
-    /** Ticks of the {@linkplain #wheel wheel}. */
+    /** The tick rate of the {@linkplain #wheel timeout wheel}. */
     public static final int TICKS_PER_SECOND = 2;
 
     private static final long TICK_MILLIS = 1_000L / TICKS_PER_SECOND;
@@ -42,22 +42,22 @@ public abstract class EventLoopConnections<C extends OpenConnection> {
         this.executor = executor;
     }
 
-    /** The loop itself. */
+    /** Returns the event loop. */
     public final EventLoop executor() {
         return executor;
     }
 
-    /** Open connections. Any thread. */
+    /** Returns the number of open connections. May be called from any thread. */
     public final int connections() {
         return connections.get();
     }
 
-    /** Deadlines of the connections. */
+    /** Returns the wheel that tracks the connections' deadlines. */
     public final TimeoutWheel wheel() {
         return wheel;
     }
 
-    /** Counts a connection in until {@link #remove}. */
+    /** Registers a connection until {@link #remove} is called. */
     public final void add(C connection) {
         connections.incrementAndGet();
         wheel.add(connection);
@@ -68,7 +68,7 @@ public abstract class EventLoopConnections<C extends OpenConnection> {
         }
     }
 
-    /** Forgets a connection; a second time does nothing. */
+    /** Unregisters a connection. Repeated calls have no effect. */
     public final void remove(C connection) {
         if (wheel.remove(connection)) {
             connections.decrementAndGet();
@@ -80,14 +80,14 @@ public abstract class EventLoopConnections<C extends OpenConnection> {
         }
     }
 
-    /** Shows every connection; the action may close any. */
+    /** Calls {@code action} for every connection. The action may close any connection. */
     public final void forEach(Consumer<C> action) {
         List<C> all = new ArrayList<>(connections());
         wheel.forEach(entry -> all.add(typed(entry)));
         all.forEach(action);
     }
 
-    /** Ends the connections of users who must show again who they are. */
+    /** Closes the connections of the given principals, who must authenticate again. */
     public final void revoke(Set<Principal> principals) {
         forEach(connection -> connection.revoke(principals));
     }
@@ -101,13 +101,13 @@ public abstract class EventLoopConnections<C extends OpenConnection> {
         sentBytes += bytes;
     }
 
-    /** Passes on the bytes that were counted since the last call. */
+    /** Adds the bytes that were counted since the last call to the given counters. */
     protected final void publishBytes(Counter received, Counter sent) {
         receivedBytes = publish(receivedBytes, received);
         sentBytes = publish(sentBytes, sent);
     }
 
-    /** Passes a count on, and answers what is left of it: 0. */
+    /** Adds {@code count} to the counter and returns 0, with which the caller resets its count. */
     protected static long publish(long count, Counter counter) {
         if (count > 0) {
             counter.add(count);
@@ -115,10 +115,16 @@ public abstract class EventLoopConnections<C extends OpenConnection> {
         return 0;
     }
 
-    /** Passes on what was counted: at each turn's end, and with each tick. */
+    /**
+     * Publishes the loop's local counts to the metrics. Called at the end of each turn of the loop
+     * and at each tick.
+     */
     public void publishCounts() {}
 
-    /** Runs after the reads and tasks of this turn that are queued already. */
+    /**
+     * Schedules a flush of the connection after the reads and tasks that are already queued on the
+     * loop.
+     */
     final void endTurnOf(OpenConnection connection) {
         writing.add(connection);
         if (!flushScheduled) {
@@ -144,7 +150,7 @@ public abstract class EventLoopConnections<C extends OpenConnection> {
         publishCounts();
     }
 
-    @SuppressWarnings("unchecked") // only add puts entries there
+    @SuppressWarnings("unchecked") // only add() inserts entries
     private C typed(TimeoutWheel.Entry entry) {
         return (C) entry;
     }

@@ -8,9 +8,10 @@ import io.netty.buffer.ByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a connection's bytes into frames that say their length first. Whole frames are handed on in
- * the buffer they arrived in; only a frame that straddles reads is copied, into a buffer that grows
- * with what arrives until its memory is reserved. On the connection's event loop.
+ * Splits a connection's byte stream into length-prefixed frames. Complete frames are passed on in
+ * the buffer in which they arrived. Only a frame that spans reads is copied, into a buffer that
+ * grows as bytes arrive until memory is reserved for the whole frame. Used on the connection's
+ * event loop.
  */
 public final class FrameAssembler {
     private static final int LEAST_BYTES = 64;
@@ -18,44 +19,52 @@ public final class FrameAssembler {
     private final @Nullable FrameReservation memory;
     private @Nullable ByteBuf partial;
 
-    /** For a protocol whose frames are small, or that reserves their memory itself. */
+    /**
+     * Creates an assembler for a protocol whose frames are small, or that reserves their memory
+     * itself.
+     */
     public FrameAssembler() {
         this.memory = null;
     }
 
     /**
-     * @param memory reserves incomplete frames; the caller releases it, and stops reading while it
-     *     waits
+     * Creates an assembler that reserves memory for incomplete frames.
+     *
+     * @param memory the reservation; the caller releases it, and stops reading while it is waiting
      */
     public FrameAssembler(FrameReservation memory) {
         this.memory = memory;
     }
 
-    /** Knows the frames of a protocol, and takes them. */
+    /** Determines the lengths of a protocol's frames, and receives complete frames. */
     public interface Frames {
-        /** Whether a frame may come now; if not, bytes are kept until {@link #read} again. */
+        /**
+         * Returns true if a frame can be handled now. Otherwise the bytes are buffered until the
+         * next call of {@link #read}.
+         */
         boolean accepts();
 
         /**
-         * Bytes of the frame at the reader index, which stays; 0 if they do not say yet.
+         * Returns the length of the frame at the reader index, without moving that index.
          *
-         * @param in borrowed, readable
-         * @return negative: the stream cannot be read on, and whoever says so has dealt with it
+         * @param in a borrowed buffer with at least one readable byte
+         * @return the length in bytes, 0 if more bytes are needed to determine it, or a negative
+         *     value if the stream is invalid and the implementation has handled the error
          */
         int length(ByteBuf in);
 
         /**
-         * A whole frame at the reader index, to be moved behind it.
+         * Handles the complete frame at the reader index, and must move that index past the frame.
          *
-         * @param in borrowed
+         * @param in a borrowed buffer
          */
         void frame(ByteBuf in, int length);
     }
 
     /**
-     * Hands on what is whole and keeps the rest.
+     * Passes complete frames to {@code frames} and buffers the remaining bytes.
      *
-     * @param in borrowed; empty to go on with what was kept
+     * @param in a borrowed buffer; pass an empty one to resume with the buffered bytes
      */
     public void read(ByteBuf in, ByteBufAllocator allocator, Frames frames) {
         if (partial != null && !readPartial(partial, in, frames)) {
@@ -75,7 +84,7 @@ public final class FrameAssembler {
         keep(in, allocator);
     }
 
-    /** Gives back what is kept. */
+    /** Releases the buffered bytes. */
     public void release() {
         if (partial != null) {
             partial.release();
@@ -83,7 +92,10 @@ public final class FrameAssembler {
         }
     }
 
-    /** Completes the frames kept, moving over as few bytes as that takes; false if one is left. */
+    /**
+     * Completes the buffered frames, copying as few bytes as possible from {@code in}. Returns
+     * false if a frame remains buffered.
+     */
     private boolean readPartial(ByteBuf kept, ByteBuf in, Frames frames) {
         while (kept.isReadable()) {
             if (!frames.accepts()) {

@@ -12,11 +12,14 @@ import java.util.concurrent.Executor;
 
 /**
  * Reserves memory for the frame that a connection is receiving. The connection stops reading while
- * it {@linkplain #isWaiting waits}, but keeps the bytes that were already on their way. Used on the
- * connection's event loop.
+ * it {@linkplain #isWaiting waits} for the memory, but keeps the bytes that were already in flight.
+ * Used on the connection's event loop.
  */
 public final class FrameReservation implements MemoryBudget.Holder {
-    /** Memory is reserved only beyond this, so that a declared length alone reserves nothing. */
+    /**
+     * The number of bytes that must arrive before memory is reserved, so that a declared length
+     * alone reserves nothing.
+     */
     private static final int UNRESERVED_BYTES = 2 * 1024;
 
     private final MemoryBudget budget;
@@ -28,12 +31,12 @@ public final class FrameReservation implements MemoryBudget.Holder {
 
     /** The connection that receives the frames. */
     public interface Reader {
-        /** Called when the wait has ended. The connection reads again. */
+        /** Called when the wait for memory has ended. The connection resumes reading. */
         void memoryGranted();
 
         /**
-         * Called when the frame arrives too slowly while others wait. The connection closes, unless
-         * it has stopped reading for a reason of its own.
+         * Called when the frame arrives too slowly while other connections wait for memory. The
+         * connection closes, unless it has paused reading for a reason of its own.
          */
         void frameStalled(Refusal refusal);
 
@@ -111,7 +114,10 @@ public final class FrameReservation implements MemoryBudget.Holder {
         return taken;
     }
 
-    /** Releases the memory of a frame that has arrived. Call it when the broker has taken that. */
+    /**
+     * Releases the memory of a complete frame. Call it once the broker has taken over the frame's
+     * content.
+     */
     public void releaseCompleted() {
         if (complete) {
             release();

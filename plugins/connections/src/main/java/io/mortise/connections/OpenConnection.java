@@ -16,23 +16,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * What every protocol's connection has: an outbox, reasons not to read, a login that may run out,
- * and a line in the log that says why it was closed. On its event loop.
+ * The base class of protocol connections. It provides an outbox, pausing of reads, expiry of the
+ * login, and logging of the reason for closing. Used on the connection's event loop.
  */
 public abstract class OpenConnection extends TimeoutWheel.Entry {
     /**
-     * Says of every protocol's clients why they were closed; docs/administration/clients.md names
-     * it.
+     * Logs why clients of any protocol were disconnected. The logger's name is documented in
+     * docs/administration/clients.md.
      */
     private static final Logger CONNECTIONS = LoggerFactory.getLogger("io.mortise.connections");
 
-    /** Reading waits until the broker takes messages again. */
+    /** The pause reason for a connection that waits until the broker accepts messages again. */
     public static final int PUBLISHING = 2;
 
-    /** Reading waits until the client reads what it is sent. */
+    /**
+     * The pause reason for a connection that waits until the client has read its pending output.
+     */
     public static final int WRITING = 4;
 
-    /** Answers that may wait for a client which does not read, beyond what deliveries may. */
+    /**
+     * The maximum bytes of responses that may be queued for a client that does not read, in
+     * addition to the limit for deliveries.
+     */
     private static final int MAX_EXCESS_BYTES = 256 * 1024;
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
@@ -45,36 +50,39 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
     private boolean turnEnds;
     private boolean explained;
 
-    /** Its maker adds it to the loop. */
-    @SuppressWarnings("this-escape") // the outbox keeps it for later
+    /** Creates a connection. The caller must add it to the loop. */
+    @SuppressWarnings("this-escape") // the outbox only stores the reference
     protected OpenConnection(Connection connection, EventLoopConnections<?> loop) {
         this.connection = connection;
         this.loop = loop;
         this.outbox = new Outbox(connection.channel(), this, loop);
     }
 
-    /** The broker's side of it. */
+    /** Returns the broker's handle for this connection. */
     public final Connection connection() {
         return connection;
     }
 
-    /** What is written to the client. */
+    /** Returns the outbox that buffers writes to the client. */
     public final Outbox outbox() {
         return outbox;
     }
 
-    /** Ends the connection if it acts for one of {@code principals}. */
+    /** Closes the connection if it is authenticated as one of {@code principals}. */
     protected abstract void revoke(Set<Principal> principals);
 
     // Reading
 
-    /** Stops reading for a reason: a bit of the protocol's own, or one of those above. */
+    /**
+     * Pauses reading. The reason is a bit: {@link #PUBLISHING}, {@link #WRITING} or one that the
+     * protocol defines.
+     */
     public final void pause(int reason) {
         pauses |= reason;
         connection.channel().config().setAutoRead(false);
     }
 
-    /** Drops a reason not to read; reads on if it was the last. */
+    /** Clears a pause reason, and resumes reading if it was the last one. */
     public final void unpause(int reason) {
         if ((pauses & reason) != 0) {
             pauses &= ~reason;
@@ -82,29 +90,32 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
         }
     }
 
-    /** Drops a reason not to read; {@link #readOn} is still to be called. */
+    /** Clears a pause reason without resuming. The caller must call {@link #readOn} later. */
     protected final void dropPause(int reason) {
         pauses &= ~reason;
     }
 
-    /** Whether one of these is a reason not to read. */
+    /** Returns true if reading is paused for any of the given reasons. */
     public final boolean isPausedFor(int reasons) {
         return (pauses & reasons) != 0;
     }
 
-    /** Whether nothing is read for any reason. */
+    /** Returns true if reading is paused for any reason. */
     protected final boolean isPaused() {
         return pauses != 0;
     }
 
-    /** A reason not to read is gone. */
+    /** Called after a pause reason was cleared. Resumes reading if no reason remains. */
     protected void readOn() {
         if (pauses == 0) {
             connection.channel().config().setAutoRead(true);
         }
     }
 
-    /** A run of reads ended: stops reading from a client that does not read itself. */
+    /**
+     * Applies backpressure: pauses reading if the client has too much unread output. Call it after
+     * a series of reads.
+     */
     public void checkPressure() {
         if (outbox.excessBytes() > MAX_EXCESS_BYTES) {
             pause(WRITING);
@@ -113,7 +124,7 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
 
     // Writing
 
-    /** Has everything flushed behind what this turn of the event loop still does. */
+    /** Schedules a flush after the remaining work of this turn of the event loop. */
     protected final void endTurnLater() {
         if (!turnEnds) {
             turnEnds = true;
@@ -121,21 +132,22 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
         }
     }
 
-    /** The turn ends: the last that is written in it. */
+    /** Called at the end of the turn, before the flush, so that a subclass can add final writes. */
     protected void lastWrites() {}
 
     final void endTurn() {
         lastWrites();
-        turnEnds = false; // flushing may make room for more
+        turnEnds = false; // reset first, because flushing may trigger more writes
         outbox.flush();
     }
 
-    // The login
+    // Login
 
     /**
-     * The login holds for as long as this says.
+     * Schedules the expiry of a login, if the admission has a limited lifetime. Cancels any earlier
+     * expiry.
      *
-     * @param expired run when it has ended
+     * @param expired run when the login expires
      */
     protected final void admit(Admission admission, Runnable expired) {
         forgetExpiry();
@@ -146,12 +158,12 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
         }
     }
 
-    /** Whether the login ends by itself, unless it is renewed. */
+    /** Returns true if the login expires unless it is renewed. */
     public final boolean runsOut() {
         return expiry != null;
     }
 
-    /** The connection is gone, or has another login. */
+    /** Cancels the login's expiry. Called when the connection has closed or has logged in again. */
     protected final void forgetExpiry() {
         if (expiry != null) {
             expiry.cancel(false);
@@ -159,9 +171,9 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
         }
     }
 
-    // The end
+    // Closing
 
-    /** Tells the log why it ends; of several reasons the first counts. */
+    /** Logs the reason for closing the connection. Only the first reason is logged. */
     public final void closing(String why) {
         if (!explained && CONNECTIONS.isDebugEnabled()) {
             CONNECTIONS.debug("{} closed: {}", this, printable(why));
@@ -169,7 +181,9 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
         explained = true;
     }
 
-    /** A client's text without control characters: no forged lines in the log. */
+    /**
+     * Replaces control characters in a client's text, so that the client cannot forge log lines.
+     */
     protected static String printable(String text) {
         return CONTROL.matcher(text).replaceAll("?");
     }

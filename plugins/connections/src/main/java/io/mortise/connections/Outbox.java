@@ -10,11 +10,15 @@ import io.netty.channel.ChannelFutureListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one connection writes in a turn of its event loop, joined into one buffer and flushed once
- * at the turn's end. Holds no buffer in between. On its loop.
+ * Collects the writes of one connection during a turn of its event loop into one buffer, which is
+ * flushed once at the end of the turn. Holds no buffer between turns. Used on the connection's
+ * event loop.
  */
 public final class Outbox {
-    /** Payloads up to this size are best copied, larger ones {@linkplain #append appended}. */
+    /**
+     * The maximum size of a payload that should be copied. Larger ones should be {@linkplain
+     * #append appended}.
+     */
     public static final int COPY_BYTES = 1024;
 
     private static final int LEAST_BYTES = 256;
@@ -34,7 +38,7 @@ public final class Outbox {
         this.loop = loop;
     }
 
-    /** The buffer to append {@code bytes} to, at once. */
+    /** Returns a buffer to which the caller must immediately write the given number of bytes. */
     public ByteBuf reserve(int bytes) {
         ByteBuf buffer = open;
         if (buffer != null && buffer.readableBytes() + bytes > MOST_BYTES) {
@@ -50,9 +54,9 @@ public final class Outbox {
     }
 
     /**
-     * Appends bytes without copying them, behind what was reserved before.
+     * Appends a buffer without copying it, after the bytes written so far.
      *
-     * @param bytes taken
+     * @param bytes the buffer, whose ownership passes to the outbox
      */
     public void append(ByteBuf bytes) {
         passOn();
@@ -61,29 +65,29 @@ public final class Outbox {
         connection.endTurnLater();
     }
 
-    /** Runs a task when all that was written so far has left, or the connection has ended. */
+    /** Runs a task once all bytes written so far have been sent, or the connection has closed. */
     public void whenSent(Runnable task) {
         passOn();
         channel.write(Unpooled.EMPTY_BUFFER).addListener(_ -> task.run());
         connection.endTurnLater();
     }
 
-    /** Bytes written so far. */
+    /** Returns the number of bytes passed to the channel so far. */
     public long sentBytes() {
         return sentBytes;
     }
 
-    /** How often something was flushed. */
+    /** Returns the number of flushes so far. */
     public long writes() {
         return writes;
     }
 
-    /** Whether the connection has room for deliveries. */
+    /** Returns true if the channel's write buffer has room for deliveries. */
     public boolean isWritable() {
         return channel.isWritable();
     }
 
-    /** Bytes by which the connection is behind what it should hold at most. */
+    /** Returns the number of bytes that must be sent before the channel is writable again. */
     long excessBytes() {
         return channel.bytesBeforeWritable();
     }
@@ -94,7 +98,7 @@ public final class Outbox {
         channel.flush();
     }
 
-    /** Writes what is there and closes the channel behind it. */
+    /** Writes the buffered bytes and then closes the channel. */
     public void finish() {
         ByteBuf last = open;
         open = null;
@@ -105,7 +109,7 @@ public final class Outbox {
                 .addListener(ChannelFutureListener.CLOSE);
     }
 
-    /** Gives back what was never written. */
+    /** Releases buffered bytes that were never written. */
     public void release() {
         if (open != null) {
             open.release();

@@ -19,20 +19,20 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The event loops that a protocol's connections are on. Any thread.
+ * The event loops that serve a protocol's connections. Thread-safe.
  *
- * @param <L> what the protocol keeps for each loop
+ * @param <L> the protocol's state for each event loop
  */
 public final class ServedLoops<L extends ServedLoops.Member> {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Bytes written and not yet sent, at which deliveries to a client stop and go on. */
+    /** The amounts of unsent bytes at which deliveries to a client resume and stop. */
     private static final WriteBufferWaterMark WRITE_BUFFER =
             new WriteBufferWaterMark(64 * 1024, 256 * 1024);
 
-    /** What a protocol keeps for an event loop. */
+    /** A protocol's state for one event loop. */
     public interface Member {
-        /** The connections of that loop. */
+        /** Returns the connections of the event loop. */
         EventLoopConnections<?> loop();
     }
 
@@ -40,24 +40,29 @@ public final class ServedLoops<L extends ServedLoops.Member> {
     private final Function<EventLoop, L> make;
 
     /**
-     * @param make called once for each event loop, on it
+     * Creates an empty set of loops.
+     *
+     * @param make creates the state of an event loop; called once for each loop, on that loop
      */
     public ServedLoops(Function<EventLoop, L> make) {
         this.make = make;
     }
 
-    /** Prepares the buffers of an accepted connection. On its loop, which is the answer. */
+    /**
+     * Sets the write buffer limits of an accepted connection, and returns the state of its event
+     * loop. Must be called on that loop.
+     */
     public L accept(Connection connection) {
         connection.channel().config().setWriteBufferWaterMark(WRITE_BUFFER);
         return loops.computeIfAbsent(connection.channel().eventLoop(), make);
     }
 
-    /** Those that have had a connection. */
+    /** Returns the states of all loops that have had a connection. */
     public Collection<L> all() {
         return List.copyOf(loops.values());
     }
 
-    /** Open connections on all of them. */
+    /** Returns the number of open connections on all loops. */
     public int connections() {
         int sum = 0;
         for (L each : loops.values()) {
@@ -66,23 +71,23 @@ public final class ServedLoops<L extends ServedLoops.Member> {
         return sum;
     }
 
-    /** Has something done on each loop. */
+    /** Runs {@code action} asynchronously on each loop. */
     public void execute(Consumer<L> action) {
         for (L each : loops.values()) {
             each.loop().executor().execute(() -> action.accept(each));
         }
     }
 
-    /** Ends the connections of users who must show again who they are. */
+    /** Closes the connections of the given principals, who must authenticate again. */
     public void revoke(Set<Principal> principals) {
         execute(it -> it.loop().revoke(principals));
     }
 
     /**
-     * Says goodbye and waits until no connection is left; blocks.
+     * Starts a graceful shutdown, and blocks until all connections have closed.
      *
-     * @param goodbye on each loop
-     * @param timeoutNanos the longest wait; an interrupt ends it, too
+     * @param goodbye run on each loop to disconnect its clients
+     * @param timeoutNanos the maximum time to wait; an interrupt also ends the wait
      */
     public void drain(Consumer<L> goodbye, Clock clock, long timeoutNanos) {
         execute(goodbye);

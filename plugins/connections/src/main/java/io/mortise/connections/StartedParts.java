@@ -7,11 +7,13 @@ import io.mortise.spi.Registration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a protocol has started, to be closed in reverse order. One thread at a time. */
+/**
+ * The components that a protocol has started, which are closed in reverse order. Not thread-safe.
+ */
 public final class StartedParts implements Registration {
     private final List<Registration> parts = new ArrayList<>();
 
-    /** Takes a part that has just started, and returns it. */
+    /** Registers a component that has just started, and returns it. */
     public <T extends Registration> T add(T started) {
         parts.add(started);
         return started;

@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Consumer;
 
 /**
- * Deadlines of one event loop's connections in coarse buckets: no timer per connection, and two
- * references each. It is the list of the loop's connections too. On its loop.
+ * A timing wheel for the deadlines of one event loop's connections. It uses coarse buckets, and
+ * needs two references per connection instead of a timer. It also serves as the list of the loop's
+ * connections. Used on that event loop.
  */
 public final class TimeoutWheel {
-    /** An entry without deadline. */
+    /** The deadline of an entry that never expires. */
     public static final int NEVER = 0;
 
     private static final int BUCKETS = 256;
@@ -27,7 +28,7 @@ public final class TimeoutWheel {
         }
     }
 
-    /** Ticks so far, from 1. */
+    /** Returns the current tick, counted from 1. */
     public int now() {
         return now;
     }
@@ -41,7 +42,7 @@ public final class TimeoutWheel {
         entry.linkBefore(undue);
     }
 
-    /** Whether it was there. */
+    /** Removes an entry, and returns true if it was in the wheel. */
     boolean remove(Entry entry) {
         if (entry.next == null) {
             return false;
@@ -51,7 +52,10 @@ public final class TimeoutWheel {
         return true;
     }
 
-    /** Sets or replaces an entry's deadline, in ticks as {@link #now}, or {@link #NEVER}. */
+    /**
+     * Sets or replaces an entry's deadline, which is a tick on the scale of {@link #now}, or {@link
+     * #NEVER}.
+     */
     public void schedule(Entry entry, int deadline) {
         if (entry.next == null) {
             return;
@@ -61,7 +65,7 @@ public final class TimeoutWheel {
         entry.linkBefore(deadline == NEVER ? undue : buckets[deadline & BUCKETS - 1]);
     }
 
-    /** Moves one tick on and tells the entries that are due. */
+    /** Advances by one tick and notifies the entries that are due. */
     void tick() {
         now++;
         Entry bucket = buckets[now & BUCKETS - 1];
@@ -75,7 +79,10 @@ public final class TimeoutWheel {
         }
     }
 
-    /** Shows every entry; the action may remove or schedule the one it is shown. */
+    /**
+     * Calls {@code action} for every entry. The action may remove or reschedule the entry that it
+     * receives.
+     */
     void forEach(Consumer<Entry> action) {
         forEach(undue, action);
         for (Entry bucket : buckets) {
@@ -92,16 +99,16 @@ public final class TimeoutWheel {
         }
     }
 
-    /** What has a deadline. */
+    /** An element of the wheel, which may have a deadline. */
     public abstract static class Entry {
         private @Nullable Entry previous;
         private @Nullable Entry next;
         private int deadline;
 
         /**
-         * The deadline was reached.
+         * Called when the deadline is reached.
          *
-         * @return the next one, later than {@code now}, or {@link #NEVER}
+         * @return the next deadline, which must be later than {@code now}, or {@link #NEVER}
          */
         protected abstract int due(int now);
 

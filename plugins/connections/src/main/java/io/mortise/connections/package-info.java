@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * What protocol plugins share about their clients' connections: frames out of reads, one write per
- * turn of the event loop, reasons not to read, deadlines, goodbyes, the order of closing. Each
- * plugin's bundle holds a copy of its own, so this is no contract between plugins and the broker.
+ * Connection handling that protocol plugins share: framing, one write per turn of the event loop,
+ * pausing of reads, deadlines, graceful shutdown and the order of closing. Each plugin's bundle
+ * embeds its own copy, so this package is not a contract between plugins and the broker.
  */
 @NullMarked
 package io.mortise.connections;

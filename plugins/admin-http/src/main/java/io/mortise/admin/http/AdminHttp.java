@@ -18,12 +18,14 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 
-/** Entry of the plugin: opens the listener {@code admin}. */
+/** The entry point of the plugin, which opens the listener {@code admin}. */
 public final class AdminHttp implements AdminProvider {
     private static final int DEFAULT_PORT = 8080;
     private static final int FIRST_FRAME_TIMEOUT_SECONDS = 10;
 
-    /** Enough for a message of 16 MB in base64. */
+    /**
+     * The lower bound of the limit for JSON bodies. It is enough for a message of 16 MB in base64.
+     */
     private static final long MIN_JSON_LIMIT_BYTES = 24 << 20;
 
     @Override
@@ -76,7 +78,7 @@ public final class AdminHttp implements AdminProvider {
         return upload ? heap / 3 : Math.max(MIN_JSON_LIMIT_BYTES, heap / 12);
     }
 
-    /** What runs between start and stop. */
+    /** The running plugin, which closes its connections when it stops. */
     private record Running(ChannelGroup connections) implements Protocol {
         @Override
         public boolean ready() {

@@ -13,22 +13,24 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * What a request shows of who sent it: a bearer's token (RFC 6750), or a user's name and password
- * (RFC 7617).
+ * The credentials of a request: a bearer token (RFC 6750), or a user name and password (RFC 7617).
  *
- * @param user null of a token, which says itself whose it is
+ * @param user the user name, or null for a bearer token, which identifies its user itself
  */
-@SuppressWarnings("ArrayRecordComponent") // handed through once, never compared
+@SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
 record Authorization(@Nullable String user, byte[] secret) {
     private static final String BEARER = "Bearer ";
     private static final String BASIC = "Basic ";
 
-    /** What a request shows; null if nothing. */
+    /** Returns the credentials of a request, or null if it has none. */
     static @Nullable Authorization of(HttpRequest request) {
         return parse(request.headers().get(HttpHeaderNames.AUTHORIZATION));
     }
 
-    /** Reads the header's value; null if there is none, or it is neither. */
+    /**
+     * Parses an Authorization header. Returns null if it is absent, or is neither Bearer nor valid
+     * Basic.
+     */
     static @Nullable Authorization parse(@Nullable String header) {
         if (header == null) {
             return null;

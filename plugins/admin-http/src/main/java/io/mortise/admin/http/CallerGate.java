@@ -19,9 +19,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out who asks as soon as a request's head is there, before any of its body is kept. Health,
- * the login and the console's files are for everybody, with small bodies and for a short time.
- * Reading stops while somebody is judged.
+ * Authenticates each request as soon as its headers have arrived, before any of its body is
+ * buffered. Health checks, the login and the console's files are public, with a small body limit
+ * and an idle timeout. Reading is paused while authentication is in progress.
  */
 final class CallerGate extends ChannelInboundHandlerAdapter {
     static final String LOGIN = "/api/v1/login";
@@ -38,7 +38,7 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
         this.callers = callers;
     }
 
-    /** Who sent the request that was let through last; null if it is one for everybody. */
+    /** Returns the caller of the last admitted request, or null if that request is public. */
     @Nullable Caller caller() {
         return caller;
     }
@@ -56,7 +56,7 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
                     Responses.problem(
                             HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
                             Reason.TOO_LARGE,
-                            "this request has a body of at most "
+                            "the body of an unauthenticated request must not exceed "
                                     + MOST_BYTES_OF_STRANGERS
                                     + " bytes"));
         } else {
@@ -79,7 +79,7 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
         bodyBytes = 0;
         cancelIdle();
         if (!request.decoderResult().isSuccess()) {
-            context.fireChannelRead(request); // answered with 400 further on
+            context.fireChannelRead(request); // a later handler responds with 400
             return;
         } else if (isForEverybody(new QueryStringDecoder(request.uri()).rawPath())) {
             Runnable close = context::close;

@@ -16,9 +16,14 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
-/** Finds out whose credentials the requests of one connection show. On its event loop. */
+/**
+ * Resolves the credentials of one connection's requests to callers. Used on the connection's event
+ * loop.
+ */
 record Callers(Administration administration, Security security, Connection connection) {
-    /** The bearer of the admin token or of a session's; null if it is neither. */
+    /**
+     * Returns the caller for the admin token or a session token, or null for any other credentials.
+     */
     @Nullable Caller known(Authorization shown) {
         if (shown.user() != null) {
             return null;
@@ -28,7 +33,10 @@ record Callers(Administration administration, Security security, Connection conn
                 : administration.session(shown.secret(), host());
     }
 
-    /** Asks the broker's authenticators; tells null if they know nobody. Never at once. */
+    /**
+     * Passes the credentials to the broker's authenticators. Calls {@code told} with the caller, or
+     * with null if authentication fails, but never before this method returns.
+     */
     void authenticate(Authorization shown, Consumer<@Nullable Caller> told) {
         Channel channel = connection.channel();
         InetSocketAddress remote = connection.remote();
@@ -36,7 +44,8 @@ record Callers(Administration administration, Security security, Connection conn
                 new Credentials(shown.user(), shown.secret(), "", "http", remote),
                 () -> !channel.isActive(),
                 channel.eventLoop(),
-                // Who shows what nobody has is nobody, though other protocols let such clients in.
+                // Unknown credentials are rejected here, although other protocols admit such
+                // clients anonymously.
                 (@Nullable Admission admission, @Nullable Refusal _) ->
                         told.accept(
                                 admission == null || admission.principal().anonymous()

@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Follows a resource as server-sent events, until the connection closes. It asks the kernel again
- * when the last event is written, so a slow reader holds one event and misses none, and each
- * question is judged anew. On the connection's event loop.
+ * Streams the changes of a resource as server-sent events until the connection closes. It polls the
+ * kernel again only after the previous event is written, so a slow client holds at most one event
+ * and misses none. Each poll is authenticated and authorized again. Runs on the connection's event
+ * loop.
  */
 final class EventStream {
     private static final String TYPE = "text/event-stream";
@@ -39,7 +40,10 @@ final class EventStream {
     private static final long PAUSE_AFTER_NEWS_MILLIS = 100;
     private static final long PAUSE_MILLIS = 400;
 
-    /** About every ten seconds of silence: proxies close what is silent for long. */
+    /**
+     * The number of polls without an event, about ten seconds, after which a keep-alive comment is
+     * sent. Proxies close idle connections.
+     */
     private static final int ROUNDS_OF_SILENCE = 25;
 
     private final ChannelHandlerContext context;
@@ -64,15 +68,18 @@ final class EventStream {
         this.request = request;
     }
 
-    /** Whether a request asks for events; one that takes JSON, too, gets that as ever. */
+    /**
+     * Returns true if the request accepts only server-sent events. A request that also accepts JSON
+     * gets JSON.
+     */
     static boolean wanted(HttpRequest head) {
         return head.headers().get(HttpHeaderNames.ACCEPT, "").trim().equalsIgnoreCase(TYPE);
     }
 
     /**
-     * Answers a request that is {@link #wanted}.
+     * Starts the stream for a request for which {@link #wanted} is true.
      *
-     * @param streams the connections of the plugin that carry events
+     * @param streams the plugin's connections that carry event streams
      */
     static void open(
             ChannelHandlerContext context,
@@ -89,7 +96,9 @@ final class EventStream {
                     Responses.problem(
                             HttpResponseStatus.SERVICE_UNAVAILABLE,
                             Reason.BUSY,
-                            MOST + " streams of events are open already"));
+                            MOST
+                                    + " event streams are already open, which is the maximum; close"
+                                    + " one or try again later"));
             return;
         }
         streams.add(context.channel());
@@ -123,7 +132,7 @@ final class EventStream {
     private void answered(Event event) {
         String id = event.id();
         if (id == null && begun && event.response().status() == 503) {
-            silence(); // passes, as when a partition is opened again
+            silence(); // a temporary failure, as when a partition is reopened
         } else if (id == null) {
             end(Responses.of(event.response()));
         } else if (begun && id.equals(after)) {
@@ -178,7 +187,10 @@ final class EventStream {
         }
     }
 
-    /** Before the first event a refusal is an ordinary response, with its status. */
+    /**
+     * Ends the stream with an error event. Before the first event, the error is sent as an ordinary
+     * response with its status.
+     */
     private void end(FullHttpResponse refusal) {
         if (begun) {
             context.writeAndFlush(
@@ -189,7 +201,10 @@ final class EventStream {
         }
     }
 
-    /** Takes {@code json}, which is one line, with or without its end. */
+    /**
+     * Encodes an event. Takes ownership of {@code json}, which is one line with or without a final
+     * newline.
+     */
     private static ByteBuf event(String field, ByteBuf json) {
         boolean ended = json.getByte(json.writerIndex() - 1) == '\n';
         return Unpooled.wrappedBuffer(text(field + "\ndata: "), json, text(ended ? "\n" : "\n\n"));

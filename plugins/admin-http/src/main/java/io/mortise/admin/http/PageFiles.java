@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
-/** Answers with the console's files, which are read for each request and not kept. Blocks. */
+/** Serves the console's files. They are read for each request and not cached, so calls block. */
 final class PageFiles {
     private static final Pattern PATH = Pattern.compile("(/[\\w-][\\w.-]{0,99}){1,8}");
     private static final Pattern GZIP =
@@ -41,8 +41,10 @@ final class PageFiles {
     private PageFiles() {}
 
     /**
-     * @param pages null if no plugin has any
-     * @param rawPath as it came
+     * Returns the response to a request for a file.
+     *
+     * @param pages the console's files, or null if no plugin provides any
+     * @param rawPath the request's path, not decoded
      * @param encodings the request's Accept-Encoding
      */
     static FullHttpResponse answer(@Nullable Pages pages, String rawPath, String encodings) {
@@ -59,7 +61,7 @@ final class PageFiles {
             return Responses.problem(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
                     Reason.NOT_READY,
-                    "the console's files cannot be read just now: " + replaced.getMessage());
+                    "the console's files are temporarily unavailable: " + replaced.getMessage());
         }
     }
 
@@ -82,7 +84,10 @@ final class PageFiles {
         }
     }
 
-    /** The names of assets change with their content. */
+    /**
+     * Adds the security and caching headers. Assets may be cached indefinitely, because their names
+     * change with their content.
+     */
     private static FullHttpResponse guarded(FullHttpResponse response, String path) {
         String cache = path.startsWith("/assets/") ? "max-age=31536000, immutable" : "no-cache";
         response.headers()
@@ -98,8 +103,8 @@ final class PageFiles {
                 HttpResponseStatus.NOT_FOUND,
                 Reason.UNKNOWN_RESOURCE,
                 pages == null && path.equals("/")
-                        ? "there is no console: the plugin admin-console does not run (mortise"
-                                + " plugin list). The API is below /api/v1"
-                        : "there is nothing at " + path);
+                        ? "the console is not available because the plugin admin-console is not"
+                                + " running (see 'mortise plugin list'). The API is under /api/v1"
+                        : "no resource exists at " + path);
     }
 }

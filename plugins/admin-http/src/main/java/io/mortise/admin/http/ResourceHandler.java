@@ -38,8 +38,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Answers whole requests of one connection, one after the other: reading stops while a request is
- * with the kernel, so pipelined requests are answered in order.
+ * Handles the complete requests of one connection, one at a time. Reading is paused while the
+ * kernel processes a request, so pipelined requests are answered in order.
  */
 final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(ResourceHandler.class);
@@ -53,8 +53,10 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
     private final UnsentResponses unsent;
 
     /**
-     * @param caller who sent the present request; null if it is one for everybody
-     * @param streams the connections of the plugin that carry events
+     * Creates the handler for one connection.
+     *
+     * @param caller supplies the caller of the current request, or null if the request is public
+     * @param streams the plugin's connections that carry event streams
      */
     ResourceHandler(
             AdminContext plugin,
@@ -75,7 +77,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         if (streams.contains(context.channel())) {
-            context.close(); // the answer before this request has no end
+            context.close(); // the previous response is an event stream, which never ends
             return;
         }
         try {
@@ -85,7 +87,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
                 refuse(context, "not an HTTP/1.1 request");
             }
         } catch (IllegalArgumentException malformed) {
-            refuse(context, "the address is malformed: " + malformed.getMessage());
+            refuse(context, "the request URI is malformed: " + malformed.getMessage());
         }
     }
 
@@ -130,7 +132,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
                 Responses.problem(
                         HttpResponseStatus.NOT_FOUND,
                         Reason.UNKNOWN_RESOURCE,
-                        "there is nothing at " + path + " for " + method));
+                        "no resource exists at " + path + " for method " + method));
     }
 
     private CompletionStage<FullHttpResponse> aside(Supplier<FullHttpResponse> mayBlock) {
@@ -197,7 +199,10 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
         return context;
     }
 
-    /** Reads on when the response is written: who reads no answers is asked for no more. */
+    /**
+     * Sends the response when it is ready. Reading resumes only after it is written, which applies
+     * backpressure to a client that does not read its responses.
+     */
     private void send(
             ChannelHandlerContext context,
             HttpRequest request,
@@ -210,7 +215,9 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
         answer.whenCompleteAsync(
                 (response, failed) -> {
                     if (failed != null) {
-                        LOG.error("A request over HTTP failed", failed);
+                        LOG.error(
+                                "An admin HTTP request failed unexpectedly; closing its connection",
+                                failed);
                         context.close();
                     } else {
                         Responses.send(context, keepAlive, repeatable ? ifRoom(response) : response)
@@ -231,7 +238,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.debug(
-                "admin connection {} ended: {}",
+                "Closing admin connection {} after an error: {}",
                 context.channel().remoteAddress(),
                 cause.toString());
         context.close();

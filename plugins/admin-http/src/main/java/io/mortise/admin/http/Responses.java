@@ -18,14 +18,14 @@ import io.netty.handler.codec.http.HttpVersion;
 
 import java.nio.charset.StandardCharsets;
 
-/** Makes responses. */
+/** Creates and sends HTTP responses. */
 final class Responses {
     static final String JSON = "application/json; charset=utf-8";
     static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
     private Responses() {}
 
-    /** A whole response; {@code body} is taken. */
+    /** Creates a complete response. Takes ownership of {@code body}. */
     static FullHttpResponse of(HttpResponseStatus status, String contentType, byte[] body) {
         var response =
                 new DefaultFullHttpResponse(
@@ -37,14 +37,14 @@ final class Responses {
         return response;
     }
 
-    /** A refusal in the shape that the kernel's resources use. */
+    /** Creates an error response in the JSON format that the kernel's resources use. */
     static FullHttpResponse problem(HttpResponseStatus status, Reason reason, String message) {
         String body =
                 "{\"reason\":" + quoted(reason.name()) + ",\"message\":" + quoted(message) + "}\n";
         return of(status, JSON, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** To a request whose credentials are missing, wrong or over. */
+    /** Creates the response for missing, wrong or expired credentials. */
     static FullHttpResponse unauthorized() {
         var response =
                 problem(
@@ -53,13 +53,13 @@ final class Responses {
                         "the admin token is missing or wrong, or the session has ended: send"
                             + " 'Authorization: Bearer TOKEN' with the content of data/admin.token,"
                             + " or a user's name and password (Basic)");
-        // No challenge for Basic: browsers would keep the password and send it with every request,
-        // those of other sites among them.
+        // No Basic challenge is sent, because browsers would cache the password and send it with
+        // every request, including requests that other sites trigger.
         response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer realm=\"mortise\"");
         return response;
     }
 
-    /** Replaces a large response for which there is no memory now. */
+    /** Creates the error that replaces a large response for which no memory is available. */
     static FullHttpResponse noRoom() {
         return problem(
                 HttpResponseStatus.SERVICE_UNAVAILABLE,
@@ -67,12 +67,12 @@ final class Responses {
                 UnsentResponses.NO_ROOM.message());
     }
 
-    /** An answer of the kernel. */
+    /** Converts a response of the kernel to HTTP. */
     static FullHttpResponse of(Administration.Response answer) {
         return of(HttpResponseStatus.valueOf(answer.status()), JSON, answer.body());
     }
 
-    /** Sends a response, and closes the connection behind it unless it is to be kept. */
+    /** Sends a response, and then closes the connection unless {@code keepAlive} is true. */
     static ChannelFuture send(
             ChannelHandlerContext context, boolean keepAlive, FullHttpResponse response) {
         response.headers()
@@ -83,7 +83,7 @@ final class Responses {
         return keepAlive ? written : written.addListener(ChannelFutureListener.CLOSE);
     }
 
-    /** A JSON string (RFC 8259, section 7). */
+    /** Returns {@code text} as a JSON string (RFC 8259, section 7). */
     static String quoted(String text) {
         StringBuilder out = new StringBuilder(text.length() + 2).append('"');
         for (int i = 0; i < text.length(); i++) {

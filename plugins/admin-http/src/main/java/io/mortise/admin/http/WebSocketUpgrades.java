@@ -13,15 +13,17 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.util.ReferenceCountUtil;
 
 /**
- * Gives a connection up to the kernel when one of its requests asks for MQTT over WebSocket. It
- * stands before the login: such a client logs in with its CONNECT.
+ * Hands a connection over to the kernel when a request asks for MQTT over WebSocket. This handler
+ * precedes authentication, because such a client logs in with its CONNECT packet.
  */
 final class WebSocketUpgrades extends ChannelInboundHandlerAdapter {
     private final Connection connection;
     private final ChannelGroup connections;
 
     /**
-     * @param connections those that end with this plugin
+     * Creates the handler for one connection.
+     *
+     * @param connections the connections that are closed when this plugin stops
      */
     WebSocketUpgrades(Connection connection, ChannelGroup connections) {
         this.connection = connection;

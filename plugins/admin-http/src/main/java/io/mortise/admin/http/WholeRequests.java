@@ -11,7 +11,10 @@ import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-/** Joins the parts of a request, and says in the usual shape when a body is too large. */
+/**
+ * Aggregates the parts of a request, and responds in the API's error format if the body is too
+ * large.
+ */
 final class WholeRequests extends HttpObjectAggregator {
     private final int maxBodyBytes;
 
@@ -20,7 +23,7 @@ final class WholeRequests extends HttpObjectAggregator {
         this.maxBodyBytes = maxBodyBytes;
     }
 
-    /** To a client that asks before it sends (RFC 9110, section 10.1.1). */
+    /** Responds to a client that sends {@code Expect: 100-continue} (RFC 9110, section 10.1.1). */
     @Override
     protected Object newContinueResponse(
             HttpMessage start, int maxContentLength, ChannelPipeline pipeline) {
@@ -40,9 +43,9 @@ final class WholeRequests extends HttpObjectAggregator {
         return Responses.problem(
                 HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
                 Reason.TOO_LARGE,
-                "a body has at most "
+                "the request body exceeds the limit of "
                         + maxBodyBytes
-                        + " bytes (plugins.admin-http.maxBodyBytes); the command line streams"
-                        + " bundles of any size");
+                        + " bytes (plugins.admin-http.maxBodyBytes); use the command line to"
+                        + " install a larger bundle");
     }
 }

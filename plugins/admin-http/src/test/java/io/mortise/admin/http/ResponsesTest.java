@@ -46,7 +46,9 @@ class ResponsesTest {
         }
         assertThat(answer.toString())
                 .startsWith("HTTP/1.1 413 ")
-                .contains("{\"reason\":\"TOO_LARGE\",\"message\":\"a body has at most 10 bytes");
+                .contains(
+                        "{\"reason\":\"TOO_LARGE\",\"message\":\"the request body exceeds the limit"
+                                + " of 10 bytes");
         assertThat(channel.isOpen()).isFalse();
     }
 

@@ -8,9 +8,12 @@ import io.mortise.spi.security.Authenticator;
 import io.mortise.spi.security.AuthenticatorContext;
 import io.mortise.spi.security.AuthenticatorProvider;
 
-/** Entry of the plugin. */
+/** The entry point of the plugin {@code auth-builtin}. */
 public final class BuiltinAuth implements AuthenticatorProvider {
-    /** Fewer would make a stolen hash cheap to guess. */
+    /**
+     * The minimum iteration count. With fewer, passwords would be cheap to guess from a stolen
+     * hash.
+     */
     private static final long MINIMUM_ITERATIONS = 10_000;
 
     @Override
@@ -21,7 +24,7 @@ public final class BuiltinAuth implements AuthenticatorProvider {
                     Reason.INVALID_CONFIG,
                     "plugins.auth-builtin.iterations is "
                             + iterations
-                            + ", allowed are "
+                            + ", but must be from "
                             + MINIMUM_ITERATIONS
                             + " to "
                             + Integer.MAX_VALUE);

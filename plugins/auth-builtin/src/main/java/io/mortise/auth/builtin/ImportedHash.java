@@ -10,16 +10,17 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * A password as RabbitMQ's definitions have it, written {@code ALGORITHM$HASH}: RabbitMQ's name of
- * the algorithm, and the base64 of a salt of 4 bytes and one round of a digest over salt and
- * password. Quick to guess, so it is only kept until the user logs in.
+ * A password hash imported from RabbitMQ definitions, stored as {@code ALGORITHM$HASH}. The
+ * algorithm has RabbitMQ's name. The hash is the base64 encoding of a 4-byte salt followed by one
+ * digest of salt and password. Such a hash is cheap to attack, so it is replaced when the user logs
+ * in.
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by matches() alone, in constant time
 record ImportedHash(String digest, byte[] saltAndHash) {
     private static final String SCHEME = "rabbit_password_hashing_";
     private static final int SALT_BYTES = 4;
 
-    /** Reads a credential; null if it is none of these. */
+    /** Parses a credential, or returns null if it is not an imported hash. */
     static @Nullable ImportedHash parse(String text) {
         int end = text.indexOf('$');
         if (end < 0 || !text.startsWith(SCHEME)) {
@@ -37,7 +38,10 @@ record ImportedHash(String digest, byte[] saltAndHash) {
                 : new ImportedHash(digest, Base64.getDecoder().decode(text.substring(end + 1)));
     }
 
-    /** False for every password if there is no hash: RabbitMQ's users without a password. */
+    /**
+     * Returns true if the password matches. An empty hash, which RabbitMQ uses for users without a
+     * password, matches no password.
+     */
     boolean matches(byte[] password) {
         if (saltAndHash.length <= SALT_BYTES) {
             return false;
@@ -48,7 +52,8 @@ record ImportedHash(String digest, byte[] saltAndHash) {
             byte[] hash = Arrays.copyOfRange(saltAndHash, SALT_BYTES, saltAndHash.length);
             return MessageDigest.isEqual(hash, hashed.digest(password));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + digest, e);
+            throw new IllegalStateException(
+                    "the JDK does not provide the required algorithm " + digest, e);
         }
     }
 

@@ -25,17 +25,20 @@ import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Judges name and password by the users in the metadata. */
+/** Authenticates user names and passwords against the users in the broker's metadata. */
 final class PasswordAuthenticator implements ProofAuthenticator {
     private static final Logger LOG = LoggerFactory.getLogger(PasswordAuthenticator.class);
 
-    // One text for every failure: it does not tell which names exist.
+    // All failures have the same message, so that it does not reveal which users exist.
     private static final Verdict DENIED =
             Verdict.deny(new Refusal(Reason.BAD_CREDENTIALS, "user name or password is wrong"));
 
     private static final int SALT_BYTES = 16;
 
-    /** Clients refuse fewer (RFC 7677, section 4); enough for a secret that nobody can guess. */
+    /**
+     * The minimum iteration count that clients accept (RFC 7677, section 4). It is sufficient for a
+     * generated secret, which cannot be guessed.
+     */
     private static final int LEAST_SCRAM_ITERATIONS = 4_096;
 
     private final UserStore users;
@@ -43,11 +46,13 @@ final class PasswordAuthenticator implements ProofAuthenticator {
     private final RandomGenerator random;
     private final boolean anonymous;
     private final WrongPasswords wrong;
-    // Hashed against when the name is unknown, so that the answer takes as long.
+    // A dummy hash that is checked for unknown users, so that the response takes the same time.
     private final PasswordHash nobody;
 
     /**
-     * @param anonymous whether the broker lets in whom nobody knows
+     * Creates the authenticator.
+     *
+     * @param anonymous true if the broker admits unknown users anonymously
      */
     PasswordAuthenticator(
             UserStore users, int iterations, RandomGenerator random, boolean anonymous) {
@@ -101,7 +106,10 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         return DENIED;
     }
 
-    /** Whatever is wrong takes a slow hash, of nobody's if there is no other to compare with. */
+    /**
+     * Returns true if the password matches. Every failure costs a slow hash; the dummy hash is used
+     * if the user has no slow hash.
+     */
     private boolean matches(@Nullable StoredUser user, byte[] password) {
         if (user == null) {
             nobody.matches(password);
@@ -127,7 +135,10 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         return false;
     }
 
-    /** Kafka's tools set each mechanism by itself, so there may be two passwords. */
+    /**
+     * Checks the password against SCRAM keys. Kafka's tools set each mechanism separately, so a
+     * user may have two passwords.
+     */
     private boolean matchesKeys(List<ScramKeys> scram, byte[] password) {
         ScramKeys tried = null;
         for (ScramKeys keys : scram.reversed()) {
@@ -144,7 +155,10 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         return false;
     }
 
-    /** For every mechanism, with one salt: that marks them as one password's. */
+    /**
+     * Derives keys for every SCRAM mechanism. They share one salt, which shows that they belong to
+     * the same password.
+     */
     private StoredCredential keys(byte[] password, int rounds) {
         byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
@@ -155,7 +169,9 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         return new StoredCredential("", scram, null);
     }
 
-    /** One at a time: whoever logs in beside it must not have the user changed again. */
+    /**
+     * Replaces an imported hash. Synchronized, so that concurrent logins update the user only once.
+     */
     private synchronized void replace(StoredUser user, String credential) {
         if (!user.equals(users.find(user.tenant(), user.name()))) {
             return;
@@ -165,7 +181,11 @@ final class PasswordAuthenticator implements ProofAuthenticator {
                     .toCompletableFuture()
                     .join();
         } catch (CompletionException e) {
-            LOG.warn("The hash of user '{}' stays as it was imported", user.name(), e);
+            LOG.warn(
+                    "Cannot replace the imported password hash of user '{}'; the weaker hash is"
+                            + " kept, and the next login will retry",
+                    user.name(),
+                    e);
         }
     }
 
@@ -188,7 +208,7 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         return iterations;
     }
 
-    /** A name that it does not know is denied, like a wrong password, and as slowly. */
+    /** Returns true: an unknown user is denied like a wrong password, and takes the same time. */
     @Override
     public boolean judgesEveryone() {
         return true;
@@ -196,6 +216,6 @@ final class PasswordAuthenticator implements ProofAuthenticator {
 
     @Override
     public void close() {
-        // Holds nothing but references.
+        // There are no resources to release.
     }
 }

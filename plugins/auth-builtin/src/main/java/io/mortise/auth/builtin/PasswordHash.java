@@ -15,9 +15,10 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * A password as releases up to 0.3.0 stored it: PBKDF2 with HMAC-SHA-512 (RFC 8018, section 5.2),
- * written {@code pbkdf2-sha512$ITERATIONS$SALT$HASH} with salt and hash in base64. The hash is all
- * that a SCRAM client needs, so no SCRAM keys are ever made of it: a backup would log in.
+ * A password hash as releases up to 0.3.0 stored it: PBKDF2 with HMAC-SHA-512 (RFC 8018, section
+ * 5.2), written {@code pbkdf2-sha512$ITERATIONS$SALT$HASH} with salt and hash in base64. SCRAM keys
+ * are never derived from it, because the hash is all that a SCRAM client needs: anyone with a
+ * backup could log in.
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by matches() alone, in constant time
 record PasswordHash(int iterations, byte[] salt, byte[] hash) {
@@ -25,7 +26,7 @@ record PasswordHash(int iterations, byte[] salt, byte[] hash) {
     private static final int SALT_BYTES = 16;
     private static final int HASH_BYTES = 64;
 
-    /** Nobody's: costs nothing to make and as much as any other to compare with. */
+    /** Returns a random dummy hash, which is cheap to create and as slow to check as a real one. */
     static PasswordHash ofNobody(int iterations, RandomGenerator random) {
         byte[] salt = new byte[SALT_BYTES];
         byte[] hash = new byte[HASH_BYTES];
@@ -35,7 +36,9 @@ record PasswordHash(int iterations, byte[] salt, byte[] hash) {
     }
 
     /**
-     * @throws IllegalArgumentException if {@code text} is no credential of this plugin
+     * Parses a stored hash.
+     *
+     * @throws IllegalArgumentException if {@code text} is not in this format
      */
     static PasswordHash parse(String text) {
         String[] parts = text.split("\\$", -1);
@@ -47,7 +50,7 @@ record PasswordHash(int iterations, byte[] salt, byte[] hash) {
                 Integer.parseInt(parts[1]), decoder.decode(parts[2]), decoder.decode(parts[3]));
     }
 
-    /** Takes as long for a wrong password as for a right one. */
+    /** Returns true if the password matches. Takes the same time whether or not it does. */
     boolean matches(byte[] password) {
         return MessageDigest.isEqual(hash, derive(password, salt, iterations));
     }
@@ -62,7 +65,8 @@ record PasswordHash(int iterations, byte[] salt, byte[] hash) {
                     .generateSecret(key)
                     .getEncoded();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has PBKDF2WithHmacSHA512", e);
+            throw new IllegalStateException(
+                    "the JDK does not provide the required algorithm PBKDF2WithHmacSHA512", e);
         } finally {
             key.clearPassword();
             Arrays.fill(secret, '\0');

@@ -13,9 +13,10 @@ import java.util.Base64;
 import java.util.random.RandomGenerator;
 
 /**
- * A secret of 256 random bits that the broker made itself, written {@code generated-sha256$HASH}.
- * Nobody can guess it, so one round of a digest without a salt is enough. Only {@link #generate}
- * makes such a credential: a password that somebody chose never gets one.
+ * The hash of a secret of 256 random bits that the broker generated, stored as {@code
+ * generated-sha256$HASH}. The secret cannot be guessed, so a single unsalted digest is sufficient.
+ * Only {@link #generate} creates such a credential; a password that a user chose is never stored
+ * this way.
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by matches() alone, in constant time
 record SecretHash(byte[] hash) {
@@ -30,7 +31,7 @@ record SecretHash(byte[] hash) {
         return new GeneratedSecret(secret, SCHEME + Base64.getEncoder().encodeToString(hash));
     }
 
-    /** Reads a credential; null if it is none of these. */
+    /** Parses a credential, or returns null if it is not the hash of a generated secret. */
     static @Nullable SecretHash parse(String text) {
         return text.startsWith(SCHEME)
                 ? new SecretHash(Base64.getDecoder().decode(text.substring(SCHEME.length())))
@@ -45,7 +46,8 @@ record SecretHash(byte[] hash) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(secret);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException(
+                    "the JDK does not provide the required algorithm SHA-256", e);
         }
     }
 

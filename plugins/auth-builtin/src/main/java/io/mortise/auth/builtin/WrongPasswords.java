@@ -13,9 +13,10 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Passwords that were found wrong, as a MAC under a key that lives as long as this process: devices
- * show the same one again and again, which costs no other slow hash. What was wrong stays wrong,
- * since the credential that it was compared with is part of the MAC. Any thread.
+ * A cache of rejected passwords, so that a device that keeps sending the same wrong password does
+ * not cost a slow hash each time. Entries are MACs under a random key that exists only in this
+ * process. They never become stale, because the MAC includes the stored credential that the
+ * password was checked against. Thread-safe.
  */
 final class WrongPasswords {
     private static final int CAPACITY = 10_000;
@@ -31,7 +32,9 @@ final class WrongPasswords {
     }
 
     /**
-     * @param credential of the user; empty if there is none of that name
+     * Returns true if this password was already rejected for this user and credential.
+     *
+     * @param credential the user's stored credential, or empty if the user does not exist
      */
     boolean contains(String name, String credential, byte[] password) {
         ByteBuffer mac = mac(name, credential, password);
@@ -61,7 +64,8 @@ final class WrongPasswords {
             }
             return ByteBuffer.wrap(mac.doFinal(password));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+            throw new IllegalStateException(
+                    "the JDK does not provide the required algorithm " + ALGORITHM, e);
         }
     }
 }

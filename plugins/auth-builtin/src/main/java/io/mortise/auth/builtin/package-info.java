@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Users with passwords, kept in the broker's metadata as SCRAM keys. */
+/** Password authentication for users whose SCRAM keys are stored in the broker's metadata. */
 @NullMarked
 package io.mortise.auth.builtin;
 

@@ -14,7 +14,10 @@ import java.security.Signature;
 import java.security.SignatureException;
 import java.security.interfaces.EdECPublicKey;
 
-/** Ed25519 (RFC 8037) by the JDK; the library's own needs another library. */
+/**
+ * Verifies Ed25519 signatures (RFC 8037) with the JDK. The JOSE library's verifier would need an
+ * additional dependency.
+ */
 final class EdwardsVerifier extends EdDSAProvider implements JWSVerifier {
     private static final String ALGORITHM = "Ed25519";
 
@@ -23,7 +26,8 @@ final class EdwardsVerifier extends EdDSAProvider implements JWSVerifier {
 
     EdwardsVerifier(EdECPublicKey key) throws JOSEException {
         if (!key.getParams().getName().equals(ALGORITHM)) {
-            throw new JOSEException("no key that signs tokens: " + key.getParams().getName());
+            throw new JOSEException(
+                    "unsupported curve for token signatures: " + key.getParams().getName());
         }
         this.key = key;
     }
@@ -40,7 +44,7 @@ final class EdwardsVerifier extends EdDSAProvider implements JWSVerifier {
             verifying.update(signed);
             return verifying.verify(signature.decode());
         } catch (SignatureException _) {
-            return false; // not even the length is right
+            return false; // the signature is malformed
         } catch (GeneralSecurityException e) {
             throw new JOSEException(e.getMessage(), e);
         }

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Entry of the plugin. */
+/** The entry point of the plugin {@code auth-jwt}. */
 public final class JwtAuth implements AuthenticatorProvider {
     private static final Set<String> SCHEMES = Set.of("https", "http", "file");
 
@@ -43,7 +43,7 @@ public final class JwtAuth implements AuthenticatorProvider {
         long refreshSeconds = seconds(config, "refreshSeconds", 10, 86_400);
         if ((url == null) == (secret == null)) {
             throw refusal(
-                    "plugins.auth-jwt wants one of 'keys' and 'secret', and has "
+                    "plugins.auth-jwt needs exactly one of 'keys' and 'secret', but has "
                             + (url == null ? "neither" : "both"));
         }
         if (url == null) {
@@ -70,10 +70,12 @@ public final class JwtAuth implements AuthenticatorProvider {
                 return uri.toURL();
             }
         } catch (IllegalArgumentException | MalformedURLException e) {
-            throw refusal("plugins.auth-jwt.keys is no URL: " + e.getMessage());
+            throw refusal("plugins.auth-jwt.keys is not a valid URL: " + e.getMessage());
         }
         throw refusal(
-                "plugins.auth-jwt.keys is '" + text + "'; it begins with https:, http: or file:");
+                "plugins.auth-jwt.keys is '"
+                        + text
+                        + "', but must begin with https:, http: or file:");
     }
 
     private static long seconds(PluginConfig config, String key, long least, long most) {
@@ -84,7 +86,7 @@ public final class JwtAuth implements AuthenticatorProvider {
                             + key
                             + " is "
                             + value
-                            + ", allowed are "
+                            + ", but must be from "
                             + least
                             + " to "
                             + most);

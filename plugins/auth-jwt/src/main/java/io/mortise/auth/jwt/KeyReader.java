@@ -31,22 +31,23 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Keys as they are written: a JWKS (RFC 7517), or PEM. */
+/** Parses verification keys from a JWKS (RFC 7517) or from PEM. */
 final class KeyReader {
     private static final Logger LOG = LoggerFactory.getLogger(KeyReader.class);
     private static final Pattern PEM =
             Pattern.compile("-----BEGIN (PUBLIC KEY|CERTIFICATE)-----([^-]+)-----END \\1-----");
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "Ed25519");
 
-    /** Before the 32 bytes of an Ed25519 key (RFC 8410, 4). */
+    /** The X.509 prefix that precedes the 32 bytes of an Ed25519 key (RFC 8410, 4). */
     private static final byte[] ED25519 = HexFormat.of().parseHex("302a300506032b6570032100");
 
     private KeyReader() {}
 
     /**
-     * All that verify tokens; there is at least one.
+     * Returns all keys in {@code text} that can verify tokens. Throws if there are none.
      *
-     * @param secrets whether keys that are secrets count: one that is served to everybody is none
+     * @param secrets true if symmetric keys are accepted; a key that is served publicly is not
+     *     secret
      */
     static List<TokenKey> read(String text, boolean secrets) throws IOException {
         try {
@@ -55,11 +56,13 @@ final class KeyReader {
                             ? pem(text)
                             : jwks(JWKSet.parse(text).getKeys(), secrets);
             if (keys.isEmpty()) {
-                throw new IOException("there is no key in it that verifies tokens");
+                throw new IOException("the key set has no key that can verify tokens");
             }
             return List.copyOf(keys);
         } catch (ParseException | GeneralSecurityException | JOSEException malformed) {
-            throw new IOException("these are no keys: " + malformed.getMessage(), malformed);
+            throw new IOException(
+                    "the content is not a valid JWKS or PEM key: " + malformed.getMessage(),
+                    malformed);
         }
     }
 
@@ -74,7 +77,10 @@ final class KeyReader {
         return keys;
     }
 
-    /** Null for one that does not verify tokens: a set may hold keys for other uses. */
+    /**
+     * Converts a key, or returns null if it cannot verify tokens. A key set may hold keys for other
+     * uses.
+     */
     private static @Nullable TokenKey key(JWK jwk) {
         if (jwk.getKeyUse() != null && !jwk.getKeyUse().equals(KeyUse.SIGNATURE)) {
             return null;
@@ -93,7 +99,10 @@ final class KeyReader {
                 default -> null;
             };
         } catch (JOSEException | GeneralSecurityException e) {
-            LOG.debug("The key {} is left out: {}", jwk.getKeyID(), e.toString());
+            LOG.debug(
+                    "Skipping key {}, which cannot be used to verify tokens: {}",
+                    jwk.getKeyID(),
+                    e.toString());
             return null;
         }
     }
@@ -126,15 +135,19 @@ final class KeyReader {
         return keys;
     }
 
-    /** The bytes say which algorithm it is for, but the JDK wants to be told. */
+    /**
+     * Decodes a public key by trying each algorithm. The encoding names the algorithm, but the JDK
+     * requires it in advance.
+     */
     private static PublicKey publicKey(X509EncodedKeySpec encoded) throws GeneralSecurityException {
         for (String algorithm : ALGORITHMS) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePublic(encoded);
             } catch (InvalidKeySpecException e) {
-                LOG.trace("No key of {}", algorithm, e);
+                LOG.trace("The public key is not an {} key", algorithm, e);
             }
         }
-        throw new InvalidKeySpecException("a key is none of " + ALGORITHMS);
+        throw new InvalidKeySpecException(
+                "a public key is invalid or does not use one of the algorithms " + ALGORITHMS);
     }
 }

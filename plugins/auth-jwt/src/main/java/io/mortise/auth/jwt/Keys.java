@@ -4,8 +4,8 @@ package io.mortise.auth.jwt;
 
 import com.nimbusds.jwt.SignedJWT;
 
-/** The keys that tokens are signed with. Any thread; may block. */
+/** The keys that verify token signatures. Implementations are thread-safe and may block. */
 interface Keys {
-    /** Whether one of them has signed the token. */
+    /** Returns true if one of the keys verifies the token's signature. */
     boolean verify(SignedJWT token);
 }

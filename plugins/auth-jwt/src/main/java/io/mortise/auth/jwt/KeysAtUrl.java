@@ -19,15 +19,18 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keys that are read from a URL again and again, and once more when a token comes that none of them
- * has signed. While they cannot be read, the last ones stay.
+ * Keys that are loaded from a URL periodically, and also when no known key verifies a token. If
+ * loading fails, the previous keys stay in use.
  */
 final class KeysAtUrl implements Keys {
     private static final Logger LOG = LoggerFactory.getLogger(KeysAtUrl.class);
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final int MAX_BYTES = 1 << 20;
 
-    /** Strangers with tokens of their own making cause no more than a request in so long. */
+    /**
+     * The minimum time between a load and a reload on demand, so that forged tokens cannot cause a
+     * flood of requests.
+     */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final URL url;
@@ -49,9 +52,9 @@ final class KeysAtUrl implements Keys {
     }
 
     /**
-     * Reads them from now on.
+     * Loads the keys and schedules their refresh. Only a file is loaded synchronously.
      *
-     * @throws RefusedException a file cannot be read; for others nobody waits here
+     * @throws RefusedException if the URL names a file that cannot be read
      */
     void open(Scheduler scheduler, long refreshNanos) {
         if (local) {
@@ -75,7 +78,10 @@ final class KeysAtUrl implements Keys {
                 || (hasOthersThan(known) && TokenKey.anyVerifies(last.keys(), token));
     }
 
-    /** Waits for a reading that is under way. */
+    /**
+     * Reloads the keys unless that was tried recently, and returns true if they were loaded again
+     * since {@code known}. Waits for a load that is in progress.
+     */
     private synchronized boolean hasOthersThan(Reading known) {
         if (last.number() == known.number() && clock.nanoTime() - lastTryNanos >= PAUSE_NANOS) {
             refresh();
@@ -87,13 +93,14 @@ final class KeysAtUrl implements Keys {
         try {
             read();
             if (away) {
-                LOG.info("The keys of tokens are read from {} again", url);
+                LOG.info("Token verification keys can be read from {} again", url);
             }
             away = false;
         } catch (IOException e) {
             if (!away) {
                 LOG.warn(
-                        "The keys of tokens cannot be read from {}; {} known ones are used on: {}",
+                        "Cannot read token verification keys from {}; using the {} known keys until"
+                                + " a retry succeeds: {}",
                         url,
                         last.keys().size(),
                         e.toString());

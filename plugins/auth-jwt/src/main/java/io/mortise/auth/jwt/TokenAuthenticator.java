@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 
-/** Judges passwords that are signed tokens, and leaves all others to whoever is asked next. */
+/**
+ * Authenticates passwords that are signed JSON Web Tokens, and leaves all other credentials to the
+ * next authenticator.
+ */
 final class TokenAuthenticator implements BearerAuthenticator {
     private final Keys keys;
     private final TokenRules rules;
@@ -30,7 +33,7 @@ final class TokenAuthenticator implements BearerAuthenticator {
         this.clock = clock;
     }
 
-    /** A signature takes a fraction of a millisecond. */
+    /** Returns false, because verifying a signature takes a fraction of a millisecond. */
     @Override
     public boolean isExpensive(Credentials credentials) {
         return false;
@@ -68,7 +71,7 @@ final class TokenAuthenticator implements BearerAuthenticator {
                             rules.lifeMillis(claims, nowMillis))
                     : deny("the token is not signed by a known key");
         } catch (ParseException _) {
-            return deny("the token has no claims that can be read");
+            return deny("the token's claims cannot be parsed");
         }
     }
 
@@ -78,6 +81,6 @@ final class TokenAuthenticator implements BearerAuthenticator {
 
     @Override
     public void close() {
-        // Holds nothing but references: the reading of keys ends with the plugin's scheduler.
+        // There are no resources to release. Key refresh ends with the plugin's scheduler.
     }
 }

@@ -20,33 +20,35 @@ import java.security.interfaces.RSAPublicKey;
 import java.util.List;
 
 /**
- * One key. The kind of key decides which algorithms it verifies, never the token: none takes a
- * public key for a secret.
+ * A key that verifies token signatures. The key's type determines the accepted algorithms, never
+ * the token, so a public key cannot be misused as an HMAC secret.
  *
- * @param id its {@code kid}; null fits every token
- * @param algorithm the only one that it is for, or null
+ * @param id the key's {@code kid}, or null to match every token
+ * @param algorithm the only algorithm that the key may be used with, or null
  */
 record TokenKey(@Nullable String id, @Nullable String algorithm, JWSVerifier verifier) {
     /**
-     * A secret.
+     * Creates a key from a shared secret.
      *
-     * @throws JOSEException it is too short
+     * @throws JOSEException if the secret is too short
      */
     static TokenKey of(byte[] secret) throws JOSEException {
         return new TokenKey(null, null, new MACVerifier(secret));
     }
 
     /**
-     * What verifies signatures of the key's owner.
+     * Returns a signature verifier for a public key.
      *
-     * @throws JOSEException it is a key of another kind, or on another curve
+     * @throws JOSEException if the key's type or curve is not supported
      */
     static JWSVerifier verifier(PublicKey key) throws JOSEException {
         return switch (key) {
             case RSAPublicKey rsa -> new RSASSAVerifier(rsa);
             case ECPublicKey ec -> new ECDSAVerifier(ec);
             case EdECPublicKey edwards -> new EdwardsVerifier(edwards);
-            default -> throw new JOSEException("no key that signs tokens: " + key.getAlgorithm());
+            default ->
+                    throw new JOSEException(
+                            "unsupported key type for token signatures: " + key.getAlgorithm());
         };
     }
 
@@ -59,7 +61,7 @@ record TokenKey(@Nullable String id, @Nullable String algorithm, JWSVerifier ver
         try {
             return fits(header) && token.verify(verifier);
         } catch (JOSEException _) {
-            return false; // a signature that cannot be one of this key
+            return false; // this key cannot have produced the signature
         }
     }
 

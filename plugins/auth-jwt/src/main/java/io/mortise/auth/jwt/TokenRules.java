@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.Date;
 
 /**
- * What a token must say (RFC 7519, 4.1).
+ * The requirements for a token's claims (RFC 7519, 4.1).
  *
- * @param issuer null: any
- * @param audience null: any
- * @param userClaim names the user
- * @param checkUserName whether a client that shows a user name must show the token's
- * @param skewMillis how far the issuer's clock may be off
+ * @param issuer the required issuer, or null to accept any
+ * @param audience the required audience, or null to accept any
+ * @param userClaim the claim that holds the user name
+ * @param checkUserName true if a user name that the client sends must match the token's
+ * @param skewMillis the tolerated difference between the issuer's clock and the broker's
  */
 record TokenRules(
         @Nullable String issuer,
@@ -23,27 +23,30 @@ record TokenRules(
         String userClaim,
         boolean checkUserName,
         long skewMillis) {
-    /** Who it is about, or null. */
+    /** Returns the user name in the claims, or null if there is none. */
     @Nullable String user(JWTClaimsSet claims) {
         return claims.getClaim(userClaim) instanceof String name && !name.isEmpty() ? name : null;
     }
 
-    /** How long it is good from {@code nowMillis} on; less than one if it is not. */
+    /**
+     * Returns how many milliseconds after {@code nowMillis} the token remains valid. The result is
+     * zero or negative if the token has expired or has no expiry.
+     */
     long lifeMillis(JWTClaimsSet claims, long nowMillis) {
         Date expiry = claims.getExpirationTime();
         return expiry == null ? 0 : expiry.toInstant().toEpochMilli() + skewMillis - nowMillis;
     }
 
     /**
-     * What is wrong with it, or null.
+     * Returns the reason why the claims are not acceptable, or null if they are.
      *
-     * @param shownName by the client, or null
+     * @param shownName the user name that the client sent, or null
      */
     @Nullable String fault(JWTClaimsSet claims, @Nullable String shownName, long nowMillis) {
         Date notBefore = claims.getNotBeforeTime();
         String user = user(claims);
         if (claims.getExpirationTime() == null) {
-            return "the token has no 'exp': it would be good for ever";
+            return "the token has no 'exp' claim, so it would never expire";
         } else if (lifeMillis(claims, nowMillis) <= 0) {
             return "the token has expired";
         } else if (notBefore != null
@@ -56,7 +59,7 @@ record TokenRules(
         } else if (user == null) {
             return "the token names no user in '" + userClaim + "'";
         } else if (checkUserName && !isOwn(shownName, user)) {
-            return "the token is another user's";
+            return "the token belongs to another user";
         }
         return null;
     }

@@ -120,7 +120,7 @@ class TokensTest {
         world.clock.advanceNanos(TimeUnit.SECONDS.toNanos(1));
         assertThat(fault(plugin, token)).isEqualTo("the token has expired");
         assertThat(fault(plugin, issuer.token("{\"sub\":\"ann\"}")))
-                .isEqualTo("the token has no 'exp': it would be good for ever");
+                .isEqualTo("the token has no 'exp' claim, so it would never expire");
     }
 
     @Test
@@ -149,7 +149,7 @@ class TokensTest {
         assertThat(fault(plugin, issuer.token(world.claims(iss + aud, 60))))
                 .isEqualTo("the token names no user in 'device'");
         String good = issuer.token(world.claims(iss + aud + device, 60));
-        assertThat(fault(plugin, good)).isEqualTo("the token is another user's");
+        assertThat(fault(plugin, good)).isEqualTo("the token belongs to another user");
         for (String name : new String[] {null, "", "press-7"}) {
             assertThat(World.judge(plugin, name, good).principal())
                     .isEqualTo(new Principal(TenantId.DEFAULT, "press-7", false));
@@ -178,10 +178,10 @@ class TokensTest {
         refused("has neither");
         refused("has both", "keys", url("x"), "secret", SECRET);
         refused("secret has less than 32 bytes", "secret", "short");
-        refused("it begins with https:, http: or file:", "keys", "conf/keys.json");
+        refused("must begin with https:, http: or file:", "keys", "conf/keys.json");
         refused("cannot be read", "keys", files.resolve("absent").toUri().toString());
-        refused("these are no keys", "keys", url("[]"));
-        refused("no key in it that verifies tokens", "keys", url("{\"keys\":[]}"));
+        refused("not a valid JWKS or PEM key", "keys", url("[]"));
+        refused("no key that can verify tokens", "keys", url("{\"keys\":[]}"));
         refused("clockSkewSeconds is 301", "secret", SECRET, "clockSkewSeconds", "301");
     }
 

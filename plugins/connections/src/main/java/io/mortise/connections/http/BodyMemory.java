@@ -28,9 +28,10 @@ import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * Reserves memory for a large request body, from its first large part until the response. Reading
- * stops while the reservation waits. A body that the heap could never hold is refused. It stands
- * after the login and before the aggregator in a pipeline.
+ * Reserves memory for a large request body, from the time it exceeds the small size until the
+ * response is written. Reading is paused while the reservation is pending. A body that the heap
+ * could never hold is refused. In a pipeline, this handler follows authentication and precedes the
+ * aggregator.
  */
 public final class BodyMemory extends ChannelDuplexHandler {
     /** A body is in memory as bytes, as parsed JSON and as decoded messages. */
@@ -48,8 +49,10 @@ public final class BodyMemory extends ChannelDuplexHandler {
     private boolean refused;
 
     /**
-     * @param maxBodyBytes the aggregator's limit, beyond which it refuses a body itself
-     * @param heapLimit gives the largest body of a request that the heap allows
+     * Creates the handler for one connection.
+     *
+     * @param maxBodyBytes the aggregator's limit, above which the aggregator itself refuses a body
+     * @param heapLimit returns the maximum body size that the heap allows for a request
      * @param refusals creates the response to a refused request
      */
     public BodyMemory(
@@ -127,7 +130,7 @@ public final class BodyMemory extends ChannelDuplexHandler {
                 HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
                 new Refusal(
                         Reason.TOO_LARGE,
-                        "with this heap, the body of this request has at most "
+                        "the broker's heap size limits the body of this request to "
                                 + limitBytes
                                 + " bytes. Split the request, or raise -Xmx in MORTISE_JAVA_OPTS"));
     }
@@ -144,7 +147,10 @@ public final class BodyMemory extends ChannelDuplexHandler {
         return reservation != null && !reservation.isGranted();
     }
 
-    /** The aggregator asks for more input whenever a body is incomplete. */
+    /**
+     * Suppresses reads while the reservation is pending, because the aggregator requests more input
+     * whenever a body is incomplete.
+     */
     @Override
     public void read(ChannelHandlerContext context) {
         if (!isWaiting()) {
@@ -188,7 +194,8 @@ public final class BodyMemory extends ChannelDuplexHandler {
             while (!held.isEmpty()) {
                 context.fireChannelRead(held.remove());
             }
-            if (!whole) { // else reading resumes after the response
+            if (!whole) {
+                // Otherwise reading resumes after the response.
                 context.channel().config().setAutoRead(true);
             }
         }

@@ -18,18 +18,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the large responses of one HTTP listener against the pool for responses until they are
- * sent. While that pool is exhausted, clients that do not read are closed. Any thread.
+ * Charges the large responses of one HTTP listener to the memory pool for responses until they are
+ * sent. While that pool is exhausted, connections of clients that do not read are closed.
+ * Thread-safe.
  */
 public final class UnsentResponses {
-    /** The answer to a request for whose response there is no {@linkplain #hasRoom room}. */
+    /** The refusal for a request whose response does not {@linkplain #hasRoom fit} into memory. */
     public static final Refusal NO_ROOM =
             new Refusal(
                     Reason.BUSY,
                     "no memory for a large response until other clients have read theirs; try"
                             + " again, or ask for less");
 
-    /** A listener may always hold this much, so that slow consumers cannot lock operators out. */
+    /**
+     * The unsent bytes that a listener may always hold, so that slow consumers cannot lock
+     * operators out.
+     */
     private static final long OWN_BYTES = 8 << 20;
 
     private static final int STALL_SECONDS = 10;
@@ -49,7 +53,7 @@ public final class UnsentResponses {
     }
 
     /**
-     * Returns the handler for one connection, which stands between the socket and the HTTP codec.
+     * Returns the handler for one connection, which belongs between the socket and the HTTP codec.
      */
     public ChannelHandler newHandler() {
         return new Writer();

@@ -17,12 +17,18 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 
-/** The receiver of spans. One export at a time; {@link #close} from any thread. */
+/**
+ * The client that sends spans to the OTLP collector. Only one export may run at a time; {@link
+ * #close} may be called from any thread.
+ */
 final class Collector implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
     private static final int GRPC_PORT = 4317;
 
-    /** Held, or its level would be forgotten. */
+    /**
+     * A strong reference to the exporter's logger, which would otherwise be garbage-collected and
+     * lose its level.
+     */
     private static final java.util.logging.Logger EXPORTERS_LOG =
             java.util.logging.Logger.getLogger("io.opentelemetry.exporter");
 
@@ -33,7 +39,8 @@ final class Collector implements AutoCloseable {
 
     Collector(OtlpSettings settings) {
         if (EXPORTERS_LOG.getLevel() == null) {
-            EXPORTERS_LOG.setLevel(Level.OFF); // a stack a minute for as long as an outage lasts
+            // The exporter would log a stack trace every minute during an outage.
+            EXPORTERS_LOG.setLevel(Level.OFF);
         }
         OtlpHttpSpanExporterBuilder builder =
                 OtlpHttpSpanExporter.builder()
@@ -46,20 +53,25 @@ final class Collector implements AutoCloseable {
         this.exporter = builder.build();
     }
 
-    /** Blocks until it has taken them, or not; logs where that changes. */
+    /**
+     * Sends spans, blocks until the export ends, and returns true if the collector accepted them.
+     * Logs when exports start to fail and when they recover.
+     */
     boolean export(List<SpanData> spans) {
         CompletableResultCode result =
                 exporter.export(spans).join(2 * settings.timeout().toSeconds(), TimeUnit.SECONDS);
         boolean taken = result.isSuccess();
         if (taken && failing) {
-            LOG.info("Spans reach {} again", settings.endpoint());
+            LOG.info("Exporting spans to {} works again", settings.endpoint());
         } else if (!taken && !failing && !closed) {
             LOG.warn(
-                    "Spans are dropped until {} takes them: {}{}",
+                    "Cannot export spans to {}: {}{}. Spans are dropped until the collector accepts"
+                            + " them again",
                     settings.endpoint(),
                     why(result.getFailureThrowable()),
                     settings.endpoint().getPort() == GRPC_PORT
-                            ? " (4317 is the usual port of OTLP/gRPC, 4318 that of OTLP/HTTP)"
+                            ? " (4317 is the usual port of OTLP/gRPC, but this plugin uses"
+                                    + " OTLP/HTTP, usually on 4318)"
                             : "");
         }
         failing = !taken;
@@ -69,15 +81,15 @@ final class Collector implements AutoCloseable {
     private static String why(@Nullable Throwable failure) {
         if (failure instanceof FailedExportException.HttpExportException http
                 && http.getResponse() != null) {
-            return "it answers with status " + http.getResponse().getStatusCode();
+            return "the collector responded with status " + http.getResponse().getStatusCode();
         }
         if (failure == null) {
-            return "it does not answer";
+            return "the collector did not respond";
         }
         return String.valueOf(failure.getCause() == null ? failure : failure.getCause());
     }
 
-    /** Breaks off an export that is under way. */
+    /** Shuts the exporter down, and cancels an export that is in progress. */
     @Override
     public void close() {
         closed = true;

@@ -19,9 +19,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The plugin's settings, checked; plugin.json says what each means.
+ * The plugin's validated settings, which are described in plugin.json.
  *
- * @param resource attributes of every span's resource, {@code service.name} among them
+ * @param resource the resource attributes of every span, including {@code service.name}
  */
 record OtlpSettings(
         URI endpoint,
@@ -33,9 +33,10 @@ record OtlpSettings(
         Duration timeout) {
 
     /**
-     * Reads them.
+     * Reads and validates the settings.
      *
-     * @throws RefusedException names the setting that is wrong, and never shows a secret
+     * @throws RefusedException if a setting is invalid; the message names the setting and never
+     *     contains a secret
      */
     static OtlpSettings of(PluginConfig config) {
         Map<String, String> resource = pairs(config, "resourceAttributes");
@@ -51,27 +52,31 @@ record OtlpSettings(
     }
 
     private static URI endpoint(PluginConfig config) {
-        String example = "the URL of an OTLP/HTTP receiver, as http://collector:4318";
+        String example = "the URL of an OTLP/HTTP receiver, such as http://collector:4318";
         String text = config.values().getOrDefault("endpoint", "").strip();
         if (text.isEmpty()) {
-            throw wrong("endpoint", "is missing: " + example);
+            throw wrong("endpoint", "is missing; set it to " + example);
         }
         URI url;
         try {
             url = new URI(text);
         } catch (URISyntaxException malformed) {
-            throw wrong("endpoint", "is no URL (" + malformed.getReason() + "); it is " + example);
+            throw wrong(
+                    "endpoint",
+                    "is not a valid URL (" + malformed.getReason() + "); set it to " + example);
         }
         String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
         if (!scheme.matches("https?") || url.getHost() == null) {
             throw wrong(
                     "endpoint",
                     "needs http:// or https:// and a host name of letters, digits, dots and"
-                            + " hyphens; it is "
+                            + " hyphens; set it to "
                             + example);
         }
         if (url.getUserInfo() != null || url.getQuery() != null) {
-            throw wrong("endpoint", "has a user or a query; credentials belong in 'headers'");
+            throw wrong(
+                    "endpoint",
+                    "must not contain a user or a query; credentials belong in 'headers'");
         }
         String path = url.getRawPath().length() > 1 ? url.getRawPath() : "/v1/traces";
         return URI.create(scheme + "://" + url.getRawAuthority() + path);
@@ -82,12 +87,16 @@ record OtlpSettings(
         try {
             headers.forEach(HttpRequest.newBuilder()::header);
         } catch (IllegalArgumentException showsTheValue) {
-            throw wrong("headers", "has a name or a value that an HTTP request cannot have");
+            throw wrong(
+                    "headers", "contains a name or a value that is not allowed in an HTTP request");
         }
         return headers;
     }
 
-    /** As the SDKs read their variables: a plus sign is itself, as in base64. */
+    /**
+     * Parses name=value pairs as the OpenTelemetry SDKs parse their environment variables. A plus
+     * sign is kept, because base64 values contain it.
+     */
     private static Map<String, String> pairs(PluginConfig config, String key) {
         Map<String, String> pairs = new LinkedHashMap<>();
         for (String pair : config.values().getOrDefault(key, "").split(",", -1)) {
@@ -96,13 +105,18 @@ record OtlpSettings(
             }
             String[] parts = pair.split("=", 2);
             if (parts.length < 2 || parts[0].isBlank()) {
-                throw wrong(key, "is name=value,name=value; a comma in a value is written %2C");
+                throw wrong(
+                        key,
+                        "must have the form name=value,name=value; write a comma in a value as"
+                                + " %2C");
             }
             try {
                 String value = URLDecoder.decode(parts[1].strip().replace("+", "%2B"), UTF_8);
                 pairs.put(parts[0].strip(), value);
             } catch (IllegalArgumentException showsTheValue) {
-                throw wrong(key, "has a percent sign without two hex digits; it is written %25");
+                throw wrong(
+                        key,
+                        "has a percent sign without two hex digits; write a percent sign as %25");
             }
         }
         return pairs;
@@ -116,7 +130,11 @@ record OtlpSettings(
             ratio = -1;
         }
         if (ratio < 0 || ratio > 1) {
-            throw wrong(key, "is '" + config.text(key) + "'; it is from 0 to 1, as 0.25");
+            throw wrong(
+                    key,
+                    "is '"
+                            + config.text(key)
+                            + "', but must be a number from 0 to 1, such as 0.25");
         }
         return ratio;
     }
@@ -124,7 +142,7 @@ record OtlpSettings(
     private static int whole(PluginConfig config, String key, int most) {
         long value = config.integer(key);
         if (value < 1 || value > most) {
-            throw wrong(key, "is " + value + "; it is from 1 to " + most);
+            throw wrong(key, "is " + value + ", but must be from 1 to " + most);
         }
         return (int) value;
     }
@@ -136,6 +154,6 @@ record OtlpSettings(
 
     @Override
     public String toString() {
-        return endpoint.toString(); // without the headers
+        return endpoint.toString(); // omits the headers, which may hold secrets
     }
 }

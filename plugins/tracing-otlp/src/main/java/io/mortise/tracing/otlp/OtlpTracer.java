@@ -31,8 +31,9 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Samples, queues and exports. The SDK's own batch processor is not used: it wants finished spans,
- * which event loops would have to make, and a thread that is not the broker's.
+ * Samples, queues and exports spans. The SDK's batch processor is not used, because it needs
+ * finished spans, which the event loops would have to build, and a thread that the broker does not
+ * manage.
  */
 final class OtlpTracer implements Tracer {
     private static final Logger LOG = LoggerFactory.getLogger(OtlpTracer.class);
@@ -59,7 +60,8 @@ final class OtlpTracer implements Tracer {
         Metrics metrics = context.metrics();
         this.exported =
                 metrics.counter(
-                        "mortise_tracing_exported_spans_total", "Spans that the collector took");
+                        "mortise_tracing_exported_spans_total",
+                        "Spans that the collector accepted");
         this.overflowed = metrics.counter(DROPPED, DROPPED_HELP, "reason", "queue_full");
         this.failed = metrics.counter(DROPPED, DROPPED_HELP, "reason", "export_failed");
         this.sampler = Sampler.traceIdRatioBased(settings.sampleRatio());
@@ -71,10 +73,10 @@ final class OtlpTracer implements Tracer {
         // Loads the classes here, rather than on an event loop.
         samples("00-" + "1".repeat(32) + "-" + "1".repeat(16) + "-01");
         this.exports = scheduler.repeat(this::export, PAUSE_NANOS);
-        LOG.info("Spans go to {}", settings.endpoint());
+        LOG.info("Exporting spans to {}", settings.endpoint());
     }
 
-    /** By the id of its trace, so that a message gets all of its spans or none. */
+    /** Samples by trace id, so that either all spans of a message are recorded or none. */
     @Override
     public boolean samples(@Nullable String traceparent) {
         if (traceparent == null) {
@@ -95,7 +97,10 @@ final class OtlpTracer implements Tracer {
                         == SamplingDecision.RECORD_AND_SAMPLE;
     }
 
-    /** Every n-th: the broker's random numbers are secure ones, and too slow for this. */
+    /**
+     * Samples every n-th message without a trace context. A counter is used because the broker's
+     * secure random numbers are too slow for this.
+     */
     private boolean isNextRoot() {
         long before = withoutContext.getAndIncrement();
         return Math.ceil((before + 1) * rootSampleRatio) > Math.ceil(before * rootSampleRatio);
@@ -108,7 +113,7 @@ final class OtlpTracer implements Tracer {
         }
     }
 
-    /** Until less than a whole batch was waiting, or the collector fails. */
+    /** Exports queued spans until a batch is not full or an export fails. */
     private void export() {
         exporting.lock();
         try {
@@ -136,7 +141,9 @@ final class OtlpTracer implements Tracer {
                 });
         try {
             if (!done.await(LAST_EXPORT_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("The last spans are dropped: the collector does not take them in time");
+                LOG.warn(
+                        "Dropping the remaining spans at shutdown because the collector did not"
+                                + " accept them in time");
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -6,7 +6,7 @@ import io.mortise.spi.plugin.PluginContext;
 import io.mortise.spi.trace.Tracer;
 import io.mortise.spi.trace.TracerProvider;
 
-/** The plugin {@code tracing-otlp}. */
+/** The entry point of the plugin {@code tracing-otlp}. */
 public final class OtlpTracing implements TracerProvider {
     @Override
     public Tracer open(PluginContext context) {

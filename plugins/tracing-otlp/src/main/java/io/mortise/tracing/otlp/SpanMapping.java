@@ -31,13 +31,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The broker's spans in the words of OpenTelemetry's conventions for messaging. Not thread-safe.
+ * Converts the broker's spans to OpenTelemetry spans that follow the semantic conventions for
+ * messaging. Not thread-safe.
  */
 final class SpanMapping {
     private static final TextMapGetter<Headers> HEADERS =
             new TextMapGetter<>() {
                 @Override
-                @SuppressWarnings("deprecation") // the interface still asks for it
+                @SuppressWarnings("deprecation") // the interface still requires this method
                 public Iterable<String> keys(Headers headers) {
                     return List.of("traceparent", "tracestate");
                 }
@@ -64,7 +65,8 @@ final class SpanMapping {
             resource.put("service.version", version);
         }
         resourceAttributes.forEach(resource::put);
-        // It has no thread and nothing to close; spans were sampled before.
+        // This provider has no thread and need not be closed. Spans are already sampled when they
+        // get here.
         this.tracer =
                 SdkTracerProvider.builder()
                         .setResource(resource.build())
@@ -76,8 +78,8 @@ final class SpanMapping {
     }
 
     /**
-     * The context that these headers name; without a span if they are absent or malformed. Any
-     * thread.
+     * Returns the trace context that these headers describe. It has no span if they are absent or
+     * malformed. May be called from any thread.
      */
     static Context context(@Nullable String traceparent, @Nullable String tracestate) {
         return W3CTraceContextPropagator.getInstance()
@@ -85,7 +87,8 @@ final class SpanMapping {
     }
 
     List<SpanData> map(List<MessageSpan> spans) {
-        // The broker's wall clock has milliseconds only: a span would begin before its parent.
+        // Use the SDK's clock. The broker's wall clock has only millisecond precision, so a span
+        // could appear to start before its parent.
         long toEpoch = io.opentelemetry.sdk.common.Clock.getDefault().now() - clock.nanoTime();
         spans.forEach(it -> make(it, toEpoch));
         List<SpanData> made = List.copyOf(ended);
@@ -142,7 +145,7 @@ final class SpanMapping {
         }
     }
 
-    /** Keeps what has ended for {@link #map}. */
+    /** Collects ended spans for {@link #map}. */
     private final class Gathering implements SpanProcessor {
         @Override
         public boolean isStartRequired() {

@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Exports the broker's spans by OTLP over HTTP. Event loops only sample and queue; a task of the
- * plugin makes OpenTelemetry's spans and sends them.
+ * Exports the broker's spans with OTLP over HTTP. Event loops only sample and queue spans; a
+ * background task converts them to OpenTelemetry spans and sends them.
  */
 @NullMarked
 package io.mortise.tracing.otlp;

@@ -12,6 +12,9 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.ServerSocketChannel;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -27,6 +30,8 @@ import java.util.concurrent.TimeUnit;
  * connections. Modified under the lock of {@link Listeners} and read on the accepting loop.
  */
 final class Port {
+    private static final Logger LOG = LoggerFactory.getLogger(Port.class);
+
     private final Transport transport;
     private final EventLoopGroup accepting;
     private final Entrance entrance;
@@ -172,7 +177,11 @@ final class Port {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            // Most likely out of file descriptors: pause for a second so that some can be closed.
+            LOG.warn(
+                    "Cannot accept a connection on {}; retrying in one second. Check the limit on"
+                            + " open files: {}",
+                    ctx.channel().localAddress(),
+                    cause.toString());
             ctx.channel().config().setAutoRead(false);
             ctx.executor()
                     .schedule(

@@ -10,6 +10,8 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.storage.LogStorage;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,6 +22,8 @@ import java.util.List;
  * applies the result. The state is guarded by the lock of {@link LogStatus}.
  */
 final class LogRounds {
+    private static final Logger LOG = LoggerFactory.getLogger(LogRounds.class);
+
     private final PartitionLog log;
     private final PartitionContext context;
     private final LogStatus status;
@@ -87,6 +91,10 @@ final class LogRounds {
     boolean gather(WriteRun run) {
         IOException failure = takeFailure();
         if (failure != null) {
+            LOG.warn(
+                    "The storage of {} failed; it refuses appends until it has been reopened",
+                    log,
+                    failure);
             List<CallbackDispatcher> touched = new ArrayList<>();
             failed(failure, touched);
             touched.forEach(CallbackDispatcher::fire);

@@ -59,7 +59,10 @@ final class KeyReader {
                 throw new IOException("the key set has no key that can verify tokens");
             }
             return List.copyOf(keys);
-        } catch (ParseException | GeneralSecurityException | JOSEException malformed) {
+        } catch (ParseException
+                | GeneralSecurityException
+                | JOSEException
+                | IllegalArgumentException malformed) {
             throw new IOException(
                     "the content is not a valid JWKS or PEM key: " + malformed.getMessage(),
                     malformed);

@@ -181,6 +181,10 @@ class TokensTest {
         refused("must begin with https:, http: or file:", "keys", "conf/keys.json");
         refused("cannot be read", "keys", files.resolve("absent").toUri().toString());
         refused("not a valid JWKS or PEM key", "keys", url("[]"));
+        refused(
+                "not a valid JWKS or PEM key",
+                "keys",
+                url("-----BEGIN PUBLIC KEY-----\nA\n-----END PUBLIC KEY-----"));
         refused("no key that can verify tokens", "keys", url("{\"keys\":[]}"));
         refused("clockSkewSeconds is 301", "secret", SECRET, "clockSkewSeconds", "301");
     }

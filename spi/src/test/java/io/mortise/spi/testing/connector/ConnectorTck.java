@@ -144,8 +144,6 @@ abstract class ConnectorTck {
      */
     @Test
     final void answersOddSettingsWithFaults() throws Exception {
-        Set<String> names = new TreeSet<>();
-        connector().settings().forEach(setting -> names.add(setting.name()));
         for (Setting setting : connector().settings()) {
             if (setting.name().endsWith("*") || !setting.choices().isEmpty()) {
                 continue;

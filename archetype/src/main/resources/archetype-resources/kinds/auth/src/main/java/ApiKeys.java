@@ -35,7 +35,11 @@ public final class ApiKeys implements AuthenticatorProvider {
                                 + " hexadecimal digits per hash; the invalid entry is number "
                                 + (hashes.size() + 1));
             }
-            hashes.put(name, hash);
+            if (hashes.put(name, hash) != null) {
+                throw new RefusedException(
+                        Reason.INVALID_CONFIG,
+                        "plugins." + pluginId + ".keys lists the name '" + name + "' twice");
+            }
         }
         return hashes;
     }

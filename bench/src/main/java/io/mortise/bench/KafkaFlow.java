@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Produces records at a fixed rate with Kafka's own client, acks=all and no lingering, in ticks of
- * a millisecond, whatever the broker does. Latency counts from the tick's time to the callback, so
- * that a pause shows in every record it held up.
+ * Produces records with Kafka's own client (acks=all, no lingering) at a fixed rate in ticks of one
+ * millisecond, regardless of how fast the broker responds. Latency is measured from the scheduled
+ * tick to the callback, so that a pause shows in every record that it delayed.
  */
 public final class KafkaFlow {
     private static final long LONGEST_NANOS = 60_000_000_000L;

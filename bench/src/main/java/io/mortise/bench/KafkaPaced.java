@@ -21,10 +21,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Records at an even pace from Kafka's own producer (acks=all, no lingering) to Kafka's own
- * consumer. Latency counts from when a record was due until the consumer has it, so that a pause
- * shows in every record it held up. Kafka's EndToEndLatency cannot be paced, and counts whole
- * milliseconds.
+ * Sends records at a fixed rate from Kafka's own producer (acks=all, no lingering) to Kafka's own
+ * consumer. Latency is measured from a record's scheduled time until the consumer receives it, so
+ * that a pause shows in every record that it delayed. Kafka's EndToEndLatency has no rate limit and
+ * measures only whole milliseconds.
  */
 public final class KafkaPaced {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);

@@ -17,9 +17,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A producer that lives through the restart of its broker, and says when every partition of a topic
- * has acknowledged a record again. It writes to each, prints {@code WAITING}, waits until the file
- * {@code --killed} exists, and writes to each once more.
+ * A producer that keeps running across a broker restart, and reports when every partition of a
+ * topic has acknowledged a record again. It writes to each partition, prints {@code WAITING}, waits
+ * until the file {@code --killed} exists, and writes to each partition once more.
  */
 public final class KafkaServing {
     private static final int PAUSE_MILLIS = 20;

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Runs a tool many times at once in one JVM, each on a thread of its own: 200 producers of Kafka's
- * ProducerPerformance are then not 200 JVMs.
+ * Runs many instances of a tool concurrently in one JVM, each on its own thread, so that 200
+ * instances of Kafka's ProducerPerformance do not need 200 JVMs.
  */
 public final class ManyRuns {
     private ManyRuns() {}

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One MQTT 3.1.1 connection of the load generator: frames and acknowledgements, without an object
- * per message. Everything runs on the generator's one event loop.
+ * One MQTT 3.1.1 connection of the load generator. Handles frames and acknowledgements without
+ * allocating per message. Runs on the generator's single event loop.
  */
 abstract class MqttClient extends ChannelInboundHandlerAdapter {
     private static final int CONNACK = 2;

@@ -24,16 +24,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Saturates an MQTT broker with pairs: publisher i writes to topic PREFIX/pi, subscriber i reads
- * it. A publisher has at most {@code credit} messages under way, so nothing needs to be dropped.
- * One event loop does all, so the broker keeps a core of its own. With {@code --rate=N} the
- * publishers send N messages a second together, in ticks of a millisecond, whatever the broker
- * does: latencies count from the tick's time, so that a pause shows in every message it held up.
+ * Saturates an MQTT broker with pairs of clients: publisher i writes to the topic PREFIX/pi, and
+ * subscriber i reads it. A publisher has at most {@code credit} messages in flight, so the broker
+ * need not drop any. All clients share one event loop, which leaves a core to the broker.
  *
- * <p>With {@code --topics=N}, up to 26, each publisher takes N topics below its own in turn.
+ * <p>With {@code --rate=N} the publishers together send N messages a second in ticks of one
+ * millisecond, regardless of how fast the broker responds. Latency is measured from the scheduled
+ * tick, so that a pause shows in every message that it delayed.
  *
- * <p>Payload: 8 bytes time of sending, 4 publisher, 4 sequence number from 1, zeros. The result
- * says count and hash of all that was published, warm-up included, for {@link TopicCheck}.
+ * <p>With {@code --topics=N}, up to 26, each publisher cycles through N topics below its own.
+ *
+ * <p>A payload has the send time (8 bytes), the publisher (4), a sequence number starting at 1 (4),
+ * and then zeros. The result includes the count and hash of all published messages, including the
+ * warm-up, for {@link TopicCheck}.
  */
 public final class MqttFlow {
     private static final long LONGEST_NANOS = 60_000_000_000L;
@@ -61,7 +64,7 @@ public final class MqttFlow {
     private long reordered;
     private long hash;
 
-    /** What the loop has counted at one moment. */
+    /** A snapshot of the event loop's counters. */
     private record Counts(long sent, long received, long reordered, long hash) {}
 
     private MqttFlow(EventLoop loop, Options options) {
@@ -223,7 +226,7 @@ public final class MqttFlow {
         }
     }
 
-    /** Writes. */
+    /** The publishing client of a pair. */
     private final class Publisher extends MqttClient {
         private final int number;
         private final byte[] template;
@@ -317,7 +320,7 @@ public final class MqttFlow {
         }
     }
 
-    /** Reads. */
+    /** The subscribing client of a pair. */
     private final class Subscriber extends MqttClient {
         private final String topic;
         private final CountDownLatch left;

@@ -3,8 +3,8 @@
 package io.mortise.bench;
 
 /**
- * A sum over payloads that does not depend on their order: what was published and what a topic
- * holds agree only if it is the same messages.
+ * An order-independent checksum of payloads, used to verify that a topic holds exactly the messages
+ * that were published.
  */
 final class PayloadHash {
     private PayloadHash() {}

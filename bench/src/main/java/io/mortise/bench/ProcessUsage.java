@@ -7,7 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What Linux says a process has used: all its threads, user and system time, GC and JIT included.
+ * Reads a process's resource usage from Linux. CPU time is the user and system time of all threads,
+ * including GC and JIT.
  */
 final class ProcessUsage {
     private static final int UTIME = 11;

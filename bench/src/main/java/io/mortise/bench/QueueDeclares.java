@@ -18,8 +18,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 
 /**
- * AMQP 0-9-1 clients that declare durable queues, bind each of them to a direct exchange and delete
- * them, and wait for each answer. Prints how many of each there were a second.
+ * Runs AMQP 0-9-1 clients that declare durable queues, bind each to a direct exchange and delete
+ * them, waiting for each response. Prints the rate of each operation per second.
  */
 public final class QueueDeclares {
     private static final String EXCHANGE = "declares";

@@ -13,10 +13,11 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * Persistent sessions that come back to a topic in which very many others wrote. Device N publishes
- * to PREFIX/site/hall/line/N, each as often as the others. A session that names its device lets the
- * broker pass over all other records; one with {@code +} in place of the three levels between gets
- * the same messages, and the broker has to read them all. One connection at a time.
+ * Measures how persistent sessions catch up on a topic to which many other devices have written.
+ * Device N publishes to PREFIX/site/hall/line/N, and all devices publish equally often. A session
+ * whose filter names its device lets the broker skip all other records. A filter with {@code +} for
+ * the three middle levels matches the same messages, but makes the broker read all records. Uses
+ * one connection at a time.
  */
 public final class Sleepers {
     private static final int PAYLOAD_BYTES = 64;
@@ -125,7 +126,7 @@ public final class Sleepers {
         }
     }
 
-    /** An MQTT 3.1.1 connection of a session that is kept. */
+    /** An MQTT 3.1.1 connection with a persistent session. */
     private final class Wire implements AutoCloseable {
         private final Socket socket = new Socket("127.0.0.1", port);
         private final DataInputStream in =

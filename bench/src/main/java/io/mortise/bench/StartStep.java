@@ -29,10 +29,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.random.RandomGenerator;
 
 /**
- * The first steps of a broker's start, each with those before it, for the table that divides the
- * cost of a start: {@code jvm} does nothing, {@code metadata} opens a data directory with the local
- * carrier, {@code felix} boots the plugin framework without a plugin. Says READY and waits to be
- * killed, so that its CPU and memory can be read.
+ * Runs the first steps of a broker's start, for the breakdown of startup cost. Each step includes
+ * the previous ones: {@code jvm} does nothing, {@code metadata} opens a data directory with the
+ * local carrier, and {@code felix} boots the plugin framework without plugins. Prints READY and
+ * waits to be killed, so that its CPU time and memory can be read.
  */
 public final class StartStep {
     private StartStep() {}

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Reads a topic from beginning to end with Kafka's own consumer and says whether it holds exactly
- * what a generator published: the number of records and the sum of their hashes. A benchmark whose
- * topic disagrees does not count.
+ * Reads a topic from beginning to end with Kafka's own consumer and reports whether it holds
+ * exactly what a generator published: the number of records and the sum of their hashes. A
+ * benchmark whose topic does not match is invalid.
  *
  * <ul>
  *   <li>--kind=mqtt --published=N --hash=H: what {@link MqttFlow} printed

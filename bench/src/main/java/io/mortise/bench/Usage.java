@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What this process uses. */
+/** Measures the resource usage of this process. */
 public final class Usage {
     private static final double MIB = 1 << 20;
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
 
-/** Who publishes, where everybody may do everything. */
+/** A publishing client for which every operation is allowed. */
 final class Anybody implements Publishing, Security {
     private final PublishSequence sequence = new PublishSequence();
 

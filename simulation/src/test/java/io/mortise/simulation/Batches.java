@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 
-/** Makes and reads record batches, on the heap. */
+/** Builds and reads record batches on the heap. */
 final class Batches {
     private static final byte[] NO_KEY = {};
 

@@ -10,11 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A whole batch in a file of the segment engine.
+ * A complete batch in a file of the segment engine.
  *
- * @param position of its first byte
- * @param frame what the engine loses with it: the frame of a commit file, its last round, in an
- *     extent that grows what was written last, otherwise the batch alone
+ * @param position the position of its first byte
+ * @param frame the start of the unit that the engine loses if the batch is damaged: in a commit
+ *     file its frame or the last round, in a growing extent the last write, and otherwise only the
+ *     batch
  */
 record FoundBatch(int position, int size, long base, long end, int crc, int frame) {
     private static final int MAGIC = 16;

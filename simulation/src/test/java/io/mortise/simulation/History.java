@@ -31,9 +31,9 @@ import java.util.logging.LogRecord;
 import java.util.random.RandomGenerator;
 
 /**
- * One history, drawn from its seed: a broker on a disk that fails and loses power, producers that
- * send again what was not answered, readers, commands; and the promises that all of them were
- * given.
+ * One simulated run, determined by its seed. A broker runs on a disk that fails and loses power,
+ * with producers that resend unanswered batches, readers and topic commands. The run checks the
+ * guarantees that each of them was given.
  */
 final class History implements World {
     /** Every history has at least so many. */
@@ -58,7 +58,7 @@ final class History implements World {
     private static final List<Durability> LEVELS =
             List.of(Durability.DISK, Durability.OS, Durability.MEMORY);
 
-    /** A topic's one partition and those who use it. */
+    /** A topic's only partition, with the clients that use it. */
     private final class User {
         final PartitionHistory history;
         final List<Producer> producers = new ArrayList<>();

@@ -16,8 +16,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The records of a compacted partition, one by one, and what compaction may have taken of them: one
- * whose key has a later record, and a tombstone that is old enough.
+ * Tracks the individual records of a compacted partition, and which of them compaction may have
+ * removed: a record whose key has a later record, and a tombstone that is old enough.
  */
 final class KeyedRecords {
     /** How long tombstones stay at least. */
@@ -149,7 +149,7 @@ final class KeyedRecords {
         }
     }
 
-    /** The last offset of each key that a reader of all was served; -1 for none. */
+    /** The last offset of each key that a reader of the whole log received, or -1 for none. */
     static final class Served {
         private final long[] offsets = new long[KEYS];
         private final long from;

@@ -34,8 +34,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * One life of the broker's storage, from start to death: metadata, topics, logs, the segment
- * engine. Nothing of it runs but in {@link #runOne}.
+ * One run of the broker's storage, from start to stop or crash: metadata, topics, logs and the
+ * segment engine. Its tasks run only within {@link #runOne}.
  */
 final class Life {
     /** So small that few batches meet every limit. */
@@ -68,7 +68,7 @@ final class Life {
     private @Nullable LogHost host;
     private boolean over;
 
-    /** Makes a host of logs. */
+    /** Creates a log host. */
     private interface Hosting {
         LogHost host(
                 PartitionOptions options,

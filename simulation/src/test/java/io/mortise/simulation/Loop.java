@@ -6,7 +6,7 @@ package io.mortise.simulation;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 
-/** A connection's event loop: tasks in order, when the simulation lets it run. */
+/** A simulated event loop, which runs its tasks in order when the simulation schedules it. */
 final class Loop implements Executor {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 

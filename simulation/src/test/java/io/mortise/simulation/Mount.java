@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A folder of the disk as one life of the broker sees it: once that is over, nothing that is left
- * of it reaches the disk any more.
+ * A folder of the simulated disk as one run of the broker sees it. After that run has ended, its
+ * remaining operations no longer reach the disk.
  */
 final class Mount implements FileLayer {
     private final FileLayer disk;

@@ -21,9 +21,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What one partition was given and has promised, and whether it keeps that. */
+/**
+ * Records the appends to one partition and their acknowledgements, and checks that the partition
+ * honours them.
+ */
 final class PartitionHistory {
-    /** A batch in its place. */
+    /** A batch with its assigned offsets. */
     record Placed(long base, long end, int crc, long producer, int producerEpoch, int sequence) {}
 
     private static final int READ_BYTES = 3_000;
@@ -453,7 +456,10 @@ final class PartitionHistory {
         last.set(producer, position);
     }
 
-    /** Reads at once, letting the broker run meanwhile; null for what may be refused and is. */
+    /**
+     * Reads synchronously while letting the broker run. Returns null for a refusal that is
+     * permitted.
+     */
     interface Reading {
         @Nullable FetchedBatches read(
                 Partition partition, PartitionHistory history, long offset, int maxBytes);

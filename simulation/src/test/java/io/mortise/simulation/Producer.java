@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An idempotent producer of one partition, as Kafka's is: at most five batches in flight; what was
- * not answered is sent again, in order, before anything new.
+ * An idempotent producer for one partition. Like Kafka's, it has at most five batches in flight,
+ * and resends unanswered batches in order before any new one.
  */
 final class Producer {
     private static final int MOST_IN_FLIGHT = 5;

@@ -43,10 +43,10 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A queue over the broker's own topics and storage, on a disk that fails and loses power: messages
- * are published, consumers come, settle some and go. Nothing that was acknowledged to its publisher
- * is missed, nothing that a consumer was done with for good comes again, and some queues keep the
- * order of each key.
+ * One simulated run of a queue over the broker's topics and storage, on a disk that fails and loses
+ * power. Messages are published, and consumers attach, settle some messages and detach. Checks that
+ * no acknowledged publish is lost, that no durably settled message is redelivered, and that ordered
+ * queues keep the order of each key.
  */
 final class QueueHistory {
     static final int OPERATIONS = 100;

@@ -11,9 +11,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a queue was given, what its consumers made of it, and whether it keeps to that. */
+/**
+ * Records the messages published to a queue and how consumers settled them, and checks the queue's
+ * guarantees.
+ */
 final class QueuePromises {
-    /** One message. */
+    /** The recorded state of one message. */
     static final class Known {
         final String payload;
         private final String key;

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import java.util.stream.LongStream;
 
 /**
- * Histories of a queue from seeds 0, 1, 2, ...: 200, or 20 000 with {@code -Dmortise.deep=true}.
- * {@code -Dqueue.seed=N} lives through one alone and prints all of it.
+ * Simulates a queue with the seeds 0, 1, 2, ...: 200 runs, or 20 000 with {@code
+ * -Dmortise.deep=true}. {@code -Dqueue.seed=N} runs only that seed and prints its full trace.
  */
 final class QueueSimulationTest {
     /** Each broke a promise once. */

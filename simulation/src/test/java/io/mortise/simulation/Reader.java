@@ -11,7 +11,7 @@ import io.mortise.spi.broker.Partition.Visibility;
 
 import org.jspecify.annotations.Nullable;
 
-/** A reader that keeps its position, one read at a time. */
+/** A reader that tracks its position and has one read in flight at a time. */
 final class Reader {
     private final World world;
     private final PartitionHistory history;

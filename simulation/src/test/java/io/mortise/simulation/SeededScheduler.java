@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Tasks that are due run in an order drawn from the seed, one at a time, when {@link #runOne} says
- * so.
+ * A scheduler that runs one due task for each call of {@link #runOne}, in an order determined by
+ * the seed.
  */
 final class SeededScheduler implements Scheduler {
     private final FakeClock clock;

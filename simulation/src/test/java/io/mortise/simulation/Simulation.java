@@ -6,7 +6,7 @@ package io.mortise.simulation;
 import java.lang.management.ManagementFactory;
 import java.util.Set;
 
-/** Lives through histories, one seed after the other, and says how fast that was. */
+/** Runs simulations for consecutive seeds and reports their speed. */
 final class Simulation {
     /** Whose defects are known and not mended. */
     static final Set<Long> KNOWN = Set.of();
@@ -24,7 +24,7 @@ final class Simulation {
         }
     }
 
-    /** What so many histories came to. */
+    /** The totals of a number of runs. */
     record Sum(
             long histories,
             long operations,

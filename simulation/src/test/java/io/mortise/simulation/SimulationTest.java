@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Histories from seeds 0, 1, 2, ...: 1 000 of them, or 100 000 with {@code -Dmortise.deep=true}.
- * {@code -Dmortise.seed=N} lives through one again and prints all of it.
+ * Runs simulations with the seeds 0, 1, 2, ...: 1 000 runs, or 100 000 with {@code
+ * -Dmortise.deep=true}. {@code -Dmortise.seed=N} repeats one run and prints its full trace.
  */
 final class SimulationTest {
     private static int seeds() {

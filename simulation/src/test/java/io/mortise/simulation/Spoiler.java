@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Changes what the disk has of batches while the broker is down. What was checked once is not
- * checked again as long as the broker lives, so it must not happen then.
+ * Corrupts batches on the disk while the broker is down. It must not do so while the broker runs,
+ * because a running broker does not check a batch twice.
  */
 final class Spoiler {
     private static final int KEPT_WRITES = 16;

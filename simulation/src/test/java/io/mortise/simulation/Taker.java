@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** A consumer of a queue that does with its messages what chance says. Used on its loop. */
+/** A queue consumer that handles its messages at random. Used only on its event loop. */
 final class Taker implements QueueListener {
     private final QueuePromises promises;
     private final RandomGenerator random;

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Which topics there should be, one command at a time for each name. */
+/** Tracks which topics should exist, with at most one command in flight for each name. */
 final class TopicsHistory {
     private static final String RETENTION = "retention.ms";
 

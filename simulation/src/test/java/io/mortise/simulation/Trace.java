@@ -6,7 +6,7 @@ package io.mortise.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What happened, as a hash and as the last lines of text, or all of them. */
+/** Records the events of a run as a hash and as text: either the last lines or all of them. */
 final class Trace {
     private static final int KEPT = 60;
 

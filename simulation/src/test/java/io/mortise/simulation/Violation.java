@@ -3,7 +3,7 @@
 
 package io.mortise.simulation;
 
-/** The broker broke a promise. */
+/** Thrown when the broker violates one of its guarantees. */
 final class Violation extends AssertionError {
     private static final long serialVersionUID = 1;
 

@@ -5,7 +5,7 @@ package io.mortise.simulation;
 
 import io.netty.buffer.ByteBuf;
 
-/** What those who use the broker need of a history. */
+/** The services of a simulated run that its clients use. */
 interface World {
     /** A batch that no other is like. */
     ByteBuf batch(int records, int valueBytes);

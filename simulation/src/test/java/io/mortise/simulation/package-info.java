@@ -1,7 +1,10 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-/** A broker's topics and logs on one thread, with everything that happens drawn from a seed. */
+/**
+ * A deterministic simulation of a broker's topics and logs on one thread, in which a seed
+ * determines every event.
+ */
 @NullMarked
 package io.mortise.simulation;
 

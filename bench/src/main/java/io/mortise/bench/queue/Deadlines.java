@@ -20,9 +20,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Some consumers of a queue never acknowledge, others do at once, while messages are published at a
- * fixed rate: how late comes back what was not acknowledged in time. Beside it how late the
- * publisher woke up, which only sleeps and hands over: that is the machine's part.
+ * Measures how late messages are redelivered after their acknowledgement deadline. Messages are
+ * published at a fixed rate; some consumers never acknowledge, and the others do so immediately.
+ * Also reports how late the mostly sleeping publisher woke up, which shows the machine's share of
+ * the delay.
  */
 final class Deadlines {
     private static final long WITHIN_MILLIS = 5_000;

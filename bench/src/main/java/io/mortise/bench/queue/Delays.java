@@ -11,9 +11,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Very many messages wait for hours, over some queues: the memory that they take, before and after
- * a restart. Then many more are due at one moment, and as many as at first are with a consumer that
- * has to acknowledge each within an hour.
+ * Measures the memory of many messages that are delayed for hours in several queues, before and
+ * after a restart. Then makes many more messages due at the same moment, and leaves as many as in
+ * the first step with a consumer whose acknowledgement deadline is one hour.
  */
 final class Delays {
     private static final double MIB = 1 << 20;

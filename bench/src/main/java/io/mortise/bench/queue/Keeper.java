@@ -13,7 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A consumer that takes some messages and never acknowledges one. */
+/** A consumer that receives some messages and never acknowledges them. */
 final class Keeper implements QueueListener, AutoCloseable {
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
     private final QueueConsumer consumer;

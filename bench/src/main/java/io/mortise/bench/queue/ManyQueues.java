@@ -7,7 +7,7 @@ import io.mortise.spi.queue.QueueOptions;
 
 import java.util.concurrent.CompletableFuture;
 
-/** What very many idle queues take. */
+/** Measures the cost of a large number of idle queues. */
 final class ManyQueues {
     private static final double MIB = 1 << 20;
 

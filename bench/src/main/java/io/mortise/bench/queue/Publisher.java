@@ -22,8 +22,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 
 /**
- * Publishes messages to the only partition of a topic, joined in batches, many of which are on
- * their way to the disk at a time. One thread.
+ * Publishes messages in batches to a topic's only partition, with many batches in flight. Not
+ * thread-safe.
  */
 final class Publisher {
     private static final int PER_BATCH = 64;

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** A whole broker in this process, engine segment, with what a benchmark asks of its queues. */
+/**
+ * An in-process broker with the segment engine, and the queue operations that the benchmarks need.
+ */
 final class QueueBed implements AutoCloseable {
     /** Shorter than by default, so that the disk soon shows what is kept because it is needed. */
     static final int RETENTION_CHECK_SECONDS = 5;

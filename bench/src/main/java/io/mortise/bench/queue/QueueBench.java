@@ -7,17 +7,18 @@ import io.mortise.bench.Options;
 import java.nio.file.Path;
 
 /**
- * Queues of a whole broker in this process, durability DISK, engine segment. Its parts:
+ * Benchmarks the queues of an in-process broker with the segment engine and durability DISK. The
+ * parts are:
  *
  * <ul>
- *   <li>{@code work}: a backlog of 1 KB messages is worked off by 100 competing consumers, each
- *       message acknowledged by itself
- *   <li>{@code backlog}: how fast messages come and go with very many waiting, and without
- *   <li>{@code many}: declaring very many queues, what an idle one takes, and the start after that
- *   <li>{@code deadlines}: how late messages come back that were not acknowledged in time
- *   <li>{@code delays}: what very many delayed messages take in memory, the start after that, and
- *       how long it takes to deliver those that are due at one moment
- *   <li>{@code straggler}: what one message that nobody acknowledges keeps on the disk
+ *   <li>{@code work}: 100 competing consumers drain a backlog of 1 KB messages, and acknowledge
+ *       each message individually
+ *   <li>{@code backlog}: the rates of publishing and consuming, with and without a large backlog
+ *   <li>{@code many}: declaring many queues, the cost of an idle queue, and the following restart
+ *   <li>{@code deadlines}: how late messages are redelivered after their acknowledgement deadline
+ *   <li>{@code delays}: the memory of many delayed messages, the following restart, and the time to
+ *       deliver messages that are due at the same moment
+ *   <li>{@code straggler}: the disk space that one unacknowledged message retains
  * </ul>
  */
 public final class QueueBench {

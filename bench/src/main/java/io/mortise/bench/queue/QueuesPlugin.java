@@ -8,7 +8,7 @@ import io.mortise.spi.protocol.ProtocolProvider;
 
 import org.jspecify.annotations.Nullable;
 
-/** Hands the benchmark what a protocol plugin is given. */
+/** A protocol plugin that exposes its context to the benchmark. */
 public final class QueuesPlugin implements ProtocolProvider {
     private static volatile @Nullable ProtocolContext given;
 

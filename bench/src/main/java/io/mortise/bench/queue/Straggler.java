@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gigabytes go through a queue at a fixed rate, and retention may delete whatever is settled: what
- * is on the disk meanwhile, and in the end; then the same while one message is never acknowledged.
+ * Measures disk usage during and after sending gigabytes through a queue at a fixed rate, while
+ * retention may delete all settled messages. Then repeats this with one message that is never
+ * acknowledged.
  */
 final class Straggler {
     private static final int BYTES = 8 * 1024;

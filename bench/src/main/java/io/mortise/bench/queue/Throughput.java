@@ -6,7 +6,7 @@ import io.mortise.bench.Usage;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.Queue;
 
-/** How quickly a queue is filled and worked off. */
+/** Measures how fast a queue is filled and drained. */
 final class Throughput {
     private final QueueBed bed;
 

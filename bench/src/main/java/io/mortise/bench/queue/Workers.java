@@ -16,7 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Competing consumers, each of which acknowledges what it gets, one by one. */
+/** Competing consumers that acknowledge each message individually. */
 final class Workers implements AutoCloseable {
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
     private final List<Worker> all = new ArrayList<>();

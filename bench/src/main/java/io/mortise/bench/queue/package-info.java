@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** The kernel's queues without a protocol around them. */
+/** Benchmarks of the kernel's queues, without a wire protocol. */
 @NullMarked
 package io.mortise.bench.queue;
 

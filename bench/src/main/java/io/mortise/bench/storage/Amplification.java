@@ -13,7 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Bytes that the engine writes for a byte appended, background copies included. */
+/**
+ * Measures write amplification: the bytes that the engine writes per byte appended, including
+ * background copies.
+ */
 public final class Amplification {
     private static final double MIB = 1 << 20;
     private static final int SETTLE_SECONDS = 3;

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Appenders on one event loop, each with one record under way: the next begins when the last is
- * durable. What they append to is the subclass's.
+ * Runs appenders on one event loop. Each has one record in flight, and appends the next when that
+ * is durable. Subclasses provide the destination.
  */
 abstract class Appenders {
     private static final long LONGEST_NANOS = 60_000_000_000L;
@@ -31,7 +31,7 @@ abstract class Appenders {
         this.count = count;
     }
 
-    /** What one run came to. */
+    /** The result of one run. */
     record Outcome(
             double perSecond,
             double p50Micros,

@@ -14,8 +14,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * The least that group commit can be: a thread that gathers what waits, writes it to a preallocated
- * file in one call, forces, and tells the loop once. No offsets, no checks, no log.
+ * The minimal group commit, as a baseline. One thread collects the pending records, writes them to
+ * a preallocated file in one call, forces the file, and notifies the event loop once. There are no
+ * offsets, no validation and no log.
  */
 final class BareAppenders extends Appenders {
     private final CountingFiles files;

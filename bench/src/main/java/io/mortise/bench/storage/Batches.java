@@ -10,7 +10,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
-/** Batches to append, built once. */
+/** Prebuilt record batches for the benchmarks to append. */
 final class Batches {
     private static final long TIMESTAMP = 1_700_000_000_000L;
 

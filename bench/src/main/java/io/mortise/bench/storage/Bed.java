@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Partitions over one engine on real files, put together as the broker does it, without the rest of
- * a broker; or the engine alone.
+ * A benchmark fixture with one engine on real files, either alone or with partitions wired as in
+ * the broker.
  */
 final class Bed implements AutoCloseable, LeadershipListener {
     /** What the engine does with its files; the host's own are not counted. */

@@ -23,7 +23,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** What an engine is given: the shipped settings, but for those that a benchmark changes. */
+/**
+ * The context of an engine in a benchmark, with the default settings except for the benchmark's
+ * overrides.
+ */
 record BenchContext(
         String pluginId,
         PluginConfig config,

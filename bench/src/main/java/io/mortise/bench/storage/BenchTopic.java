@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
- * A topic with the broker's default configs, but for engine and durability; it keeps everything.
+ * A topic with unlimited retention, the given engine and durability, and otherwise the broker's
+ * default configs.
  */
 record BenchTopic(TopicId id, String engine, Durability durability) implements Topic {
     @Override

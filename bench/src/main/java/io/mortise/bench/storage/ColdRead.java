@@ -41,9 +41,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * Consumers that read logs from beginning to end through the engine, each into a socket of its own,
- * beside sendfile of the same files into the same sockets. The page cache is emptied before each
- * run.
+ * Measures consumers that read whole logs through the engine, each into its own socket, and
+ * compares them with sendfile of the same files into the same sockets. The page cache is emptied
+ * before each run.
  */
 public final class ColdRead {
     private static final int STEP = 1 << 20;
@@ -61,7 +61,7 @@ public final class ColdRead {
         bytesPerLog = (long) options.number("megabytes", 2048) / consumers << 20;
     }
 
-    /** One run. */
+    /** The result of one run. */
     private record Outcome(double mebibytes, double mibPerSecond, double cpuMillisPerMib) {}
 
     /** Options dir, consumers, megabytes of all logs, runs. */
@@ -233,7 +233,7 @@ public final class ColdRead {
         }
     }
 
-    /** Reads what is new from memory. */
+    /** Reads newly appended records from memory. */
     private static final class Tail implements AdvanceListener {
         private final LongAdder bytes = new LongAdder();
         private final LongAdder reads = new LongAdder();
@@ -262,7 +262,7 @@ public final class ColdRead {
         }
     }
 
-    /** Sends something and says how much. */
+    /** Sends data and returns the amount sent. */
     private interface Sender {
         long send(SocketChannel socket) throws IOException;
     }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 
-/** A file layer that counts what goes through it. Any thread. */
+/** A file layer that counts the I/O that passes through it. Thread-safe. */
 final class CountingFiles implements FileLayer {
     final LongAdder forces = new LongAdder();
 

@@ -11,7 +11,10 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Logs of an engine without a kernel above it: this thread is the engine's writer. */
+/**
+ * Uses an engine's logs directly, without the kernel. The calling thread acts as the engine's
+ * writer.
+ */
 final class EngineLogs {
     private final StorageEngine engine;
     private final LogStorage[] logs;

@@ -30,7 +30,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** Records at level DISK through partition and engine, beside group commit on a bare file. */
+/**
+ * Measures appends with durability DISK through partition and engine, and compares them with group
+ * commit on a plain file.
+ */
 public final class GroupCommit {
     private static final long FILE_BYTES = 256L << 20;
 
@@ -159,7 +162,7 @@ public final class GroupCommit {
         }
     }
 
-    /** Files one after the other, each made while the one before is written. */
+    /** Supplies a sequence of files, and creates each while the previous one is being written. */
     private static final class Successors implements Supplier<StorageFile>, AutoCloseable {
         static final long BYTES = 64L << 20;
 

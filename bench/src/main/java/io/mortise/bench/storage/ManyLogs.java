@@ -26,7 +26,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Very many logs, a record each at a time, level DISK; and the room that idle logs take. */
+/**
+ * Measures appending one record to each of many logs with durability DISK, and the space that idle
+ * logs take.
+ */
 public final class ManyLogs {
     private static final double MIB = 1 << 20;
 
@@ -149,7 +152,7 @@ public final class ManyLogs {
         Sweep run() throws InterruptedException;
     }
 
-    /** What sweeps came to. */
+    /** The results of the sweeps. */
     private static final class Sweeps {
         private final Bed bed;
         private final List<Double> millis = new ArrayList<>();
@@ -223,7 +226,7 @@ public final class ManyLogs {
         }
     }
 
-    /** One record to each partition; waits where the broker is full. */
+    /** Appends one record to each partition, and waits when the broker applies backpressure. */
     private final class Sweep {
         final CountDownLatch durable;
         final CountDownLatch sequenced = new CountDownLatch(1);

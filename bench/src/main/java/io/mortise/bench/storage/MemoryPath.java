@@ -42,9 +42,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The memory engine in process: one producer at a fixed rate, one consumer on an event loop that is
- * told of each advance. Latency from the call of append to the record in the consumer's hands;
- * bytes of heap that the producer's thread allocates per record.
+ * Measures the memory engine in process, with one producer at a fixed rate and one consumer on an
+ * event loop that is notified of each advance. Reports the latency from the append call until the
+ * consumer has the record, and the heap bytes that the producer's thread allocates per record.
  */
 public final class MemoryPath {
     private static final int STAMPS = 1 << 16;
@@ -85,7 +85,7 @@ public final class MemoryPath {
         System.exit(0);
     }
 
-    /** One run. */
+    /** The result of one run. */
     private record Outcome(
             double p50Micros, double p999Micros, double maxMicros, double bytesPerAppend) {}
 

@@ -26,9 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /**
- * One large log whose process is killed while it is written, opened again by another process. The
- * caller kills: {@code --step=fill} says FULL when so many megabytes are durable and writes on;
- * {@code --step=open} measures.
+ * Measures the recovery of one large log whose process was killed while writing. {@code
+ * --step=fill} prints FULL when the requested number of megabytes is durable, and keeps writing
+ * until the caller kills it. {@code --step=open} then reopens the log in another process and
+ * measures that.
  */
 public final class Reopen {
     private static final int RECORDS = 64;

@@ -28,9 +28,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Very many persistent sessions that sleep: the heap of each, and what a start reads of their log.
- * Each has two subscriptions in one topic of four partitions, or one wildcard over many such
- * topics.
+ * Measures many disconnected persistent sessions: the heap per session, and how much of their log a
+ * start reads. Each session has two subscriptions in one topic of four partitions, or one wildcard
+ * subscription over many such topics.
  */
 public final class SleepingSessions {
     private static final int AT_ONCE = 2_000;
@@ -138,7 +138,7 @@ public final class SleepingSessions {
         return used;
     }
 
-    /** A client that wants nothing but to have been there. */
+    /** A client that connects only to leave a persistent session behind. */
     private record Sleeper(String id, List<String> filters, Executor loop, Semaphore permits)
             implements Receiver {
         void open(EmbeddedBroker broker) {

@@ -12,7 +12,10 @@ import io.mortise.spi.runtime.Scheduler;
 
 import java.util.function.Consumer;
 
-/** Commits by a task of its own, some time after {@link LocalCommitRule} would. */
+/**
+ * A commit rule that commits in a separate task, some time later than {@link LocalCommitRule}
+ * would.
+ */
 public final class LateCommits implements CommitRule {
     private final CommitRule local = new LocalCommitRule();
     private final Scheduler scheduler;

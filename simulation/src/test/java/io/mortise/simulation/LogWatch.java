@@ -17,22 +17,19 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/**
- * Hears what the broker logs, which nobody reads: a defect that is caught and logged would go
- * unnoticed otherwise.
- */
+/** Watches the broker's log, so that a bug that is caught and only logged does not go unnoticed. */
 final class LogWatch extends Handler {
     /** What is logged at ERROR when the disk fails, and then only. */
     private static final List<String> OF_A_FAILING_DISK =
             List.of(
-                    " partitions failed; they reopen",
+                    " partitions failed; these partitions are reopened",
                     ": cannot be opened",
                     ": not compacted until it is opened again",
                     ": the engine keeps its old configuration",
                     ": start cannot be advanced to ",
                     ": cannot be read at offset ",
                     "A log did not follow its topic",
-                    " did not close well");
+                    " failed to close cleanly");
 
     /** What is logged at ERROR when something is damaged. */
     private static final List<String> OF_DAMAGE =

@@ -18,9 +18,9 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
 /**
- * One JSON object a line: {@code time}, {@code level}, {@code logger}, {@code thread}, {@code
- * message} and, where something was thrown, {@code stack}. All of it is ASCII, so it is JSON
- * whatever the encoding of the handler. Any thread.
+ * Formats each log record as one line of JSON with the fields {@code time}, {@code level}, {@code
+ * logger}, {@code thread}, {@code message} and, if there is an exception, {@code stack}. The output
+ * is ASCII, so it is valid JSON in any encoding of the handler. Thread-safe.
  */
 public final class JsonLogFormatter extends Formatter {
     private static final JsonFactory JSON =
@@ -51,7 +51,7 @@ public final class JsonLogFormatter extends Formatter {
         return line + "\n";
     }
 
-    /** By the names that collectors of logs know. */
+    /** Maps a level to the name that log collectors expect. */
     private static String level(Level level) {
         int value = level.intValue();
         if (value >= Level.SEVERE.intValue()) {
@@ -64,7 +64,10 @@ public final class JsonLogFormatter extends Formatter {
         return value >= Level.FINE.intValue() ? "DEBUG" : "TRACE";
     }
 
-    /** An event knows only its thread's number; nearly all handlers format on that thread. */
+    /**
+     * Returns the name of the logging thread, or else its id. A record has only the id, but nearly
+     * all handlers format it on the thread that logged it.
+     */
     private static String thread(LogRecord event) {
         Thread current = Thread.currentThread();
         return current.threadId() == event.getLongThreadID() && !current.getName().isEmpty()

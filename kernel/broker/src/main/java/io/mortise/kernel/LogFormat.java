@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.Locale;
 import java.util.logging.LogManager;
 
-/** Which formatter the handlers of the log get: as the environment says, else as their file. */
+/**
+ * Chooses the formatter of the log handlers. The environment variable takes precedence over
+ * logging.properties.
+ */
 final class LogFormat {
     private static final String VARIABLE = "MORTISE_LOG_FORMAT";
     private static final String CONSOLE = "java.util.logging.ConsoleHandler.formatter";
@@ -16,10 +19,10 @@ final class LogFormat {
     private LogFormat() {}
 
     /**
-     * A setting of logging.properties as it counts. The JDK's formatter of text is never used: it
-     * lets a line break in a client's name begin a line.
+     * Returns the effective value of a setting in logging.properties. The JDK's text formatter is
+     * never used, because it lets a line break in a client's name start a new log line.
      *
-     * @param configured what the file says; null: nothing
+     * @param configured the value in the file, or null if it is not set
      */
     static @Nullable String setting(String name, @Nullable String configured) {
         if (!name.endsWith("Handler.formatter")) {
@@ -33,18 +36,21 @@ final class LogFormat {
         return simple || asked().equals("text") ? TextLogFormatter.class.getName() : configured;
     }
 
-    /** Whether whoever reads the terminal expects nothing but JSON there. */
+    /** Returns true if the console log is JSON, so that no plain text may be printed there. */
     static boolean isJson() {
         String formatter = LogManager.getLogManager().getProperty(CONSOLE);
         return formatter != null && formatter.strip().equals(JsonLogFormatter.class.getName());
     }
 
-    /** What is wrong with the environment's choice; null: nothing. */
+    /**
+     * Returns an error message if the environment variable has an invalid value, otherwise null.
+     */
     static @Nullable String fault() {
         return switch (asked()) {
             case "", "json", "text" -> null;
             default ->
-                    "%s is '%s'; it is text or json".formatted(VARIABLE, System.getenv(VARIABLE));
+                    "%s is '%s', but must be text or json"
+                            .formatted(VARIABLE, System.getenv(VARIABLE));
         };
     }
 

@@ -31,9 +31,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 
 /**
- * The broker as a process: {@code start [--conf DIR] [--data DIR] [--plugins DIR]}; and what needs
- * its code but no broker: {@code check}, {@code verify FILE}, {@code restore FILE [...]}. Exit
- * codes: 0 stopped as asked, done; 1 it cannot run, the backup is damaged; 2 it was called wrongly.
+ * The entry point of the broker process: {@code start [--conf DIR] [--data DIR] [--plugins DIR]}.
+ * Also runs the commands that need the kernel's code but no running broker: {@code check}, {@code
+ * verify FILE} and {@code restore FILE [...]}.
+ *
+ * <p>The exit code is 0 after success or a requested stop, 1 if the broker cannot run or the backup
+ * is damaged, and 2 for a usage error.
  */
 public final class Main {
     private static final String USAGE =
@@ -51,7 +54,7 @@ public final class Main {
 
     private Main() {}
 
-    /** Runs until it is told to end. */
+    /** Runs a command. For {@code start}, blocks until the process is asked to stop. */
     public static void main(String[] arguments) {
         int carriers = Math.max(MIN_CARRIER_THREADS, Runtime.getRuntime().availableProcessors());
         System.getProperties()
@@ -59,7 +62,8 @@ public final class Main {
         System.setProperty("java.util.logging.manager", PatientLogging.class.getName());
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, thrown) ->
-                        LoggerFactory.getLogger(Main.class).error("A thread has failed", thrown));
+                        LoggerFactory.getLogger(Main.class)
+                                .error("Uncaught exception in a broker thread", thrown));
         String fault = LogFormat.fault();
         int code = fault == null ? run(arguments) : failed(2, fault);
         if (code != 0) {
@@ -67,7 +71,7 @@ public final class Main {
         }
     }
 
-    /** Does one thing; the exit code. */
+    /** Runs one command and returns its exit code. */
     static int run(String... arguments) {
         Map<String, Path> directories = new HashMap<>();
         String word = arguments.length == 0 ? "" : arguments[0];
@@ -78,7 +82,11 @@ public final class Main {
         for (int i = backup ? 2 : 1; i < arguments.length; i += 2) {
             if (!OPTIONS.contains(arguments[i]) || i + 1 == arguments.length) {
                 return failed(
-                        2, "'" + arguments[i] + "' is not understood; see mortise " + help(word));
+                        2,
+                        "'"
+                                + arguments[i]
+                                + "' is an unknown option or has no value; see mortise "
+                                + help(word));
             }
             directories.put(arguments[i], Path.of(arguments[i + 1]));
         }
@@ -98,7 +106,7 @@ public final class Main {
         }
     }
 
-    /** How the launcher's users ask what a word takes. */
+    /** Returns the launcher arguments that print the help of a command. */
     private static String help(String word) {
         return switch (word) {
             case "check" -> "config check --help";
@@ -116,9 +124,9 @@ public final class Main {
         boolean there = Files.exists(conf.file());
         System.out.println(
                 there
-                        ? conf.file() + " can be followed"
-                        : "there is no " + conf.file() + ": the defaults hold");
-        conf.variables().forEach(name -> System.out.println(name + " can be followed"));
+                        ? conf.file() + " is valid"
+                        : "there is no " + conf.file() + ": the defaults apply");
+        conf.variables().forEach(name -> System.out.println(name + " is valid"));
         if (conf.administrator() != null) {
             System.out.println("the first administrator can be added");
         }
@@ -130,7 +138,7 @@ public final class Main {
 
     private static int verify(Path backup) throws IOException {
         BackupSummary found = EmbeddedBroker.verify(backup);
-        System.out.println(backup + " is whole and sound: " + said(found));
+        System.out.println(backup + " is complete and intact: " + said(found));
         return 0;
     }
 
@@ -184,7 +192,7 @@ public final class Main {
                 .info(
                         "Configuration: {}{}; data: {}",
                         file,
-                        Files.exists(file) ? "" : " (not there, the defaults hold)",
+                        Files.exists(file) ? "" : " (not found, using the defaults)",
                         data(directories).toAbsolutePath().normalize());
         List<String> variables = conf(directories).variables();
         if (!variables.isEmpty()) {

@@ -7,18 +7,18 @@ import org.jspecify.annotations.Nullable;
 import java.util.logging.LogManager;
 
 /**
- * Keeps the handlers while the broker stops. The JDK's own manager closes them as soon as the
- * process begins to end, and what goes wrong then would be lost. Gives them the {@link LogFormat}
- * that was chosen.
+ * A log manager that keeps the handlers open while the broker stops, and gives them the chosen
+ * {@link LogFormat}. The JDK's manager closes them as soon as the JVM begins to shut down, which
+ * would lose errors logged during the shutdown.
  *
- * <p>Kernel, plugins and their libraries log through slf4j, which hands everything to {@code
- * java.util.logging}. Logback or Log4j 2 would be more jars and classes at every start. A program
- * that embeds a broker brings its own slf4j provider.
+ * <p>The kernel, the plugins and their libraries log through slf4j, which forwards everything to
+ * {@code java.util.logging}. Logback or Log4j 2 would add jars and classes to every start. An
+ * application that embeds a broker supplies its own slf4j provider.
  */
 public final class PatientLogging extends LogManager {
     private static volatile boolean ended;
 
-    /** The last line is written. */
+    /** Closes the handlers. Called after the last line has been logged. */
     static void end() {
         ended = true;
         getLogManager().reset();

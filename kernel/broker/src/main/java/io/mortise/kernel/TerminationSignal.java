@@ -5,13 +5,17 @@ package io.mortise.kernel;
 import java.lang.reflect.Proxy;
 
 /**
- * SIGTERM is how service managers ask for an orderly stop, so such a stop ends with 0. By itself
- * the JVM ends with 143, which systemd takes for a failure. Ctrl-C keeps its 130.
+ * Makes the process exit with code 0 on SIGTERM, which service managers send to request an orderly
+ * stop. By default the JVM exits with 143, which systemd treats as a failure. Ctrl-C still exits
+ * with 130.
  */
 final class TerminationSignal {
     private TerminationSignal() {}
 
-    /** By reflection: the JDK supports the class, but javac warns of each use. */
+    /**
+     * Installs the signal handler. Uses reflection, because javac warns about every use of {@code
+     * sun.misc.Signal} although the JDK supports it.
+     */
     static void endWithSuccess() {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
@@ -29,7 +33,7 @@ final class TerminationSignal {
             Object termination = signal.getConstructor(String.class).newInstance("TERM");
             signal.getMethod("handle", signal, handler).invoke(null, termination, exit);
         } catch (ReflectiveOperationException unsupported) {
-            // ends with 143, as without this class
+            // The process keeps the JVM's default exit code, 143.
         }
     }
 }

@@ -11,9 +11,9 @@ import java.util.logging.LogManager;
 import java.util.logging.LogRecord;
 
 /**
- * Writes what {@link java.util.logging.SimpleFormatter} writes, by the same setting, but no text
- * can begin a line of its own: line breaks, other control characters and marks that turn the
- * direction of writing are written as Java escapes them. Any thread.
+ * Formats log records like {@link java.util.logging.SimpleFormatter}, with the same format setting,
+ * but prevents forged log lines: line breaks, other control characters and bidirectional formatting
+ * characters are written as Java escape sequences. Thread-safe.
  */
 public final class TextLogFormatter extends Formatter {
     private static final String SETTING = "java.util.logging.SimpleFormatter.format";
@@ -54,7 +54,7 @@ public final class TextLogFormatter extends Formatter {
         try {
             return pattern.formatted(parts);
         } catch (IllegalFormatException wrong) {
-            return USUAL.formatted(parts); // as the JDK does: the log goes on
+            return USUAL.formatted(parts); // Keep logging, as the JDK does.
         }
     }
 
@@ -62,7 +62,10 @@ public final class TextLogFormatter extends Formatter {
         var text = new StringWriter();
         thrown.printStackTrace(
                 new PrintWriter(text) {
-                    /** Called once for each line, with an exception's message inside it. */
+                    /**
+                     * Called once for each line of the stack trace, including those with exception
+                     * messages.
+                     */
                     @Override
                     public void println(Object line) {
                         println(escaped(String.valueOf(line)));
@@ -91,7 +94,10 @@ public final class TextLogFormatter extends Formatter {
         return out.toString();
     }
 
-    /** Controls; separators of lines and paragraphs; embeddings, overrides and isolates. */
+    /**
+     * Returns true for control characters, line and paragraph separators, and bidirectional
+     * embeddings, overrides and isolates.
+     */
     private static boolean steersTerminals(char c) {
         return Character.isISOControl(c)
                 || (c >= 0x2028 && c <= 0x202E)

@@ -10,16 +10,18 @@ import java.io.OutputStream;
 import java.util.function.Consumer;
 
 /**
- * The broker of a training, beside the process that has the clients. It prints {@code listener NAME
- * PORT} for each listener, and {@code ready}. It stops when the standard input ends, so it never
- * outlives that process.
+ * Runs the broker for an AOT cache training run, whose clients are in another process. Prints
+ * {@code listener NAME PORT} for each listener, and then {@code ready}. Stops when the standard
+ * input ends, so it never outlives that process.
  */
 final class TrainingRun {
     private TrainingRun() {}
 
     /**
-     * @param builder of a broker on free ports
-     * @param started does what an ordinary start does once the broker serves
+     * Starts the broker and serves until the standard input ends.
+     *
+     * @param builder configured to listen on free ports
+     * @param started performs the steps that follow an ordinary start
      */
     static void serve(EmbeddedBroker.Builder builder, Consumer<EmbeddedBroker> started)
             throws IOException, InterruptedException {

@@ -112,7 +112,7 @@ public record AccessRule(
             if ((hash && (levels[i].length() > 1 || i < levels.length - 1))
                     || (plus && levels[i].length() > 1)) {
                 throw new IllegalArgumentException(
-                        "pattern '" + filter + "' is no MQTT topic filter");
+                        "pattern '" + filter + "' is not a valid MQTT topic filter");
             }
         }
     }
@@ -132,7 +132,11 @@ public record AccessRule(
             regex(regex, CLIENT_ID);
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(
-                    "pattern '" + regex + "' is no regular expression: " + e.getDescription(), e);
+                    "pattern '"
+                            + regex
+                            + "' is not a valid regular expression: "
+                            + e.getDescription(),
+                    e);
         }
     }
 

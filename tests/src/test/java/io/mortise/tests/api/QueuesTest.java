@@ -168,7 +168,7 @@ class QueuesTest {
                 .isEqualTo(
                         JSON.readTree(
                                 """
-                                {"replayed": 2, "skipped": 3, "skippedBecause": {"it is no dead letter": 1,
+                                {"replayed": 2, "skipped": 3, "skippedBecause": {"it is not a dead letter": 1,
                                  "queue 'full' is full": 1, "queue 'removed' does not exist any more": 1}}\
                                 """));
 

@@ -211,6 +211,6 @@ final class TarTest {
 
         assertThat(folder.resolve(HOME + "/runtime")).doesNotExist();
         assertThat(Command.shell("\"$1/bin/mortise\" config check", folder.resolve(HOME)))
-                .contains("mortise.yaml can be followed");
+                .contains("mortise.yaml is valid");
     }
 }

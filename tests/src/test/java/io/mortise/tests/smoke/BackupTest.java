@@ -291,7 +291,8 @@ class BackupTest {
                 Files.write(
                         folder.resolve("cut.backup"),
                         java.util.Arrays.copyOf(bytes, bytes.length - 30));
-        assertThatThrownBy(() -> EmbeddedBroker.verify(cut)).hasMessageContaining("not whole");
+        assertThatThrownBy(() -> EmbeddedBroker.verify(cut))
+                .hasMessageContaining("the file is truncated");
     }
 
     @Test

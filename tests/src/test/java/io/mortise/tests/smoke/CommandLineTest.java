@@ -142,7 +142,7 @@ class CommandLineTest {
         Files.copy(signature, data.resolve("other.jar.sig"));
         assertThat(mortise("plugin", "upgrade", other.toString())).isEqualTo(1);
         assertThat(err.toString())
-                .startsWith("mortise: the signature of the bundle fits none of the keys in ")
+                .startsWith("mortise: the signature of the bundle matches none of the keys in ")
                 .contains("conf/keys (acme): the file or its signature was changed");
         assertThat(mortise("plugin", "verify", other.toString())).isEqualTo(1);
         assertThat(mortise("plugin", "uninstall", "signed")).isZero();

@@ -229,7 +229,7 @@ class LogDirectoriesTest {
                 .hasMessageContaining("is a log directory of node 0");
         assertThatThrownBy(() -> builder(data()).config("logs:\n  directories: [data/x]\n").start())
                 .isInstanceOf(RefusedException.class)
-                .hasMessageContaining("one lies in the other");
+                .hasMessageContaining("one is inside the other");
     }
 
     // Clients.

@@ -42,7 +42,8 @@ class ReadinessTest {
             assertThat(health.ready()).isFalse();
             assertThat(health.waitingFor())
                     .containsExactly(
-                            "plugin 'protocol-mqtt' has failed: mortise plugin list says why");
+                            "plugin 'protocol-mqtt' has failed: 'mortise plugin list' shows the"
+                                    + " cause");
 
             taken.close();
             broker.plugins().start("protocol-mqtt");

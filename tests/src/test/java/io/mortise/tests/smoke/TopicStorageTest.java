@@ -91,7 +91,7 @@ class TopicStorageTest {
         assertThat(moved.status()).isEqualTo(200);
         assertThat(text(moved)).contains("\"storage.engine\":\"memory\"");
         var engine = "{\"configs\": {\"durability\": \"DISK\"}}";
-        assertThat(text(rest("PATCH", "/topics/r-memory", engine))).contains("can give: MEMORY");
+        assertThat(text(rest("PATCH", "/topics/r-memory", engine))).contains("supports: MEMORY");
     }
 
     @Test
@@ -104,7 +104,8 @@ class TopicStorageTest {
         assertThat(out.toString()).contains("durability  OS");
         assertThat(mortise("topic", "config", "c-segment", "--set", "storage.engine=memory"))
                 .isEqualTo(1);
-        assertThat(out.toString()).contains("what the storage engine 'memory' can give: MEMORY");
+        assertThat(out.toString())
+                .contains("the levels that the storage engine 'memory' supports: MEMORY");
         String[] toMemory = {"--set", "storage.engine=memory", "--set", "durability=MEMORY"};
         assertThat(mortise("topic", "config", "c-segment", toMemory)).isZero();
         assertThat(mortise("topic", "create", "c-never", "--config", "durability=STONE"))

@@ -87,7 +87,7 @@ public final class GroupMetrics implements AutoCloseable {
         metrics.kernel()
                 .gauge(
                         "mortise_consumer_groups_lag_records",
-                        "Records that all consumer groups together have yet to commit",
+                        "Total lag of all consumer groups in records",
                         () -> lag);
         this.ticks = scheduler.repeat(this::tick, TimeUnit.SECONDS.toNanos(TICK_SECONDS));
     }
@@ -185,7 +185,7 @@ public final class GroupMetrics implements AutoCloseable {
         String[] labels = {"tenant", name.tenant(), "group", name.group()};
         scope.gauge(
                 "mortise_consumer_group_lag_records",
-                "Records that a consumer group has yet to commit",
+                "Lag of a consumer group: records that it has not committed yet",
                 () -> value(name, State::lag),
                 labels);
         scope.gauge(

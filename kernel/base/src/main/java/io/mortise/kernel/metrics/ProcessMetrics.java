@@ -25,16 +25,16 @@ public final class ProcessMetrics {
                 () -> memory.getHeapMemoryUsage().getUsed());
         metrics.gauge(
                 "mortise_process_nonheap_bytes",
-                "Memory outside of the heap that the JVM counts: classes and code",
+                "JVM non-heap memory in use, for classes and compiled code",
                 () -> memory.getNonHeapMemoryUsage().getUsed());
         metrics.gauge("mortise_process_threads", "Live platform threads", threads::getThreadCount);
         metrics.gauge(
                 "mortise_process_uptime_seconds",
-                "Since the JVM began",
+                "Time since the JVM started",
                 () -> runtime.getUptime() / 1_000.0);
         metrics.gauge(
                 "mortise_process_heap_limit_bytes",
-                "Heap that the JVM may use",
+                "Maximum heap size",
                 Runtime.getRuntime()::maxMemory);
         ManagementFactory.getGarbageCollectorMXBeans().forEach(it -> register(metrics, it));
         if (ManagementFactory.getOperatingSystemMXBean()
@@ -52,7 +52,7 @@ public final class ProcessMetrics {
                 labels);
         metrics.counter(
                 "mortise_process_gc_seconds_total",
-                "Time that garbage collections took",
+                "Time spent in garbage collection",
                 () -> collector.getCollectionTime() / 1_000.0,
                 labels);
     }
@@ -68,7 +68,7 @@ public final class ProcessMetrics {
                 system::getOpenFileDescriptorCount);
         metrics.gauge(
                 "mortise_process_open_files_limit",
-                "Files and sockets that may be open",
+                "Maximum number of open files and sockets",
                 system::getMaxFileDescriptorCount);
     }
 }

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A request on its way to a handler. Everything asked of it refuses what is missing or of the wrong
- * type.
+ * An administrative request as its handler sees it. The accessors refuse the request if a required
+ * value is missing or has the wrong type.
  */
 public final class AdminCall {
     private final Request request;
@@ -58,7 +58,7 @@ public final class AdminCall {
         idle.accept(wait);
     }
 
-    /** The part of the path that the pattern names. */
+    /** Returns the value of a path variable of the route's pattern. */
     public String variable(String name) {
         String value = variables.get(name);
         if (value == null) {
@@ -67,7 +67,7 @@ public final class AdminCall {
         return value;
     }
 
-    /** The tenant in the query, or the one that needs no configuration. */
+    /** Returns the tenant in the query, or the default tenant. */
     public TenantId tenant() {
         String name = request.query().getOrDefault("tenant", TenantId.DEFAULT.name());
         try {
@@ -77,23 +77,26 @@ public final class AdminCall {
         }
     }
 
-    /** Refuses the request if its caller may not do this in its tenant. */
+    /** Refuses the request unless the caller may perform the operation in the request's tenant. */
     void require(Operation operation, ResourceType type, String name) {
         rights.require(tenant(), operation, type, name);
     }
 
-    /** Whether its caller may do this in its tenant. */
+    /** Returns true if the caller may perform the operation in the request's tenant. */
     boolean allows(Operation operation, ResourceType type, String name) {
         return rights.allow(tenant(), operation, type, name);
     }
 
-    /** Who its caller is in its tenant. */
+    /**
+     * Returns the caller's principal in the request's tenant, or refuses the request if it has
+     * none.
+     */
     Principal principal() {
         Principal principal = rights.in(tenant());
         if (principal == null) {
             throw new RefusedException(
                     Reason.NOT_AUTHORIZED,
-                    "the caller is no user of the tenant " + tenant().name());
+                    "the caller is not a user of the tenant " + tenant().name());
         }
         return principal;
     }
@@ -107,7 +110,7 @@ public final class AdminCall {
         return rights;
     }
 
-    /** The query, which may have these parameters and no others but the tenant. */
+    /** Returns the query. Refuses any parameter other than the given ones and {@code tenant}. */
     public Query query(String... parameters) {
         List<String> known = List.of(parameters);
         for (String present : request.query().keySet()) {
@@ -118,26 +121,29 @@ public final class AdminCall {
         return new Query(request.query());
     }
 
-    /** The query of a route that has always passed over parameters which it does not know. */
+    /** Returns the query unchecked, for routes that have always ignored unknown parameters. */
     Query anyQuery() {
         return new Query(request.query());
     }
 
-    /** As {@link #body}, where no body is as good as an empty object. */
+    /** Like {@link #body}, but treats a missing body as an empty object. */
     Body optionalBody(String... members) {
         return request.body().length == 0
                 ? new Body(AdminJson.MAPPER.createObjectNode())
                 : body(members);
     }
 
-    /** The body, which may have these members and no others. */
+    /** Returns the body. Refuses any member other than the given ones. */
     public Body body(String... members) {
         Body body = new Body(parsed());
         body.refuseOthersThan(List.of(members));
         return body;
     }
 
-    /** The body as one object or a list of them, which may have these members and no others. */
+    /**
+     * Returns the objects of a body that is one object or a list of objects. Refuses any member
+     * other than the given ones.
+     */
     public List<Body> bodies(String... members) {
         JsonNode node = parsedAny();
         List<Body> bodies = new ArrayList<>();
@@ -192,9 +198,9 @@ public final class AdminCall {
                             ? "the body has the member"
                                     + message.substring("Duplicate field".length())
                                     + " twice"
-                            : "the body is no JSON: " + message);
+                            : "the body is not valid JSON: " + message);
         } catch (IOException e) {
-            throw invalid("the body is no JSON: " + e.getMessage());
+            throw invalid("the body is not valid JSON: " + e.getMessage());
         }
     }
 
@@ -202,7 +208,7 @@ public final class AdminCall {
         return new RefusedException(Reason.INVALID_REQUEST, message);
     }
 
-    /** The parameters behind the path. */
+    /** The query parameters of a request. */
     public static final class Query {
         private final Map<String, String> parameters;
 
@@ -214,12 +220,12 @@ public final class AdminCall {
             return parameters.containsKey(name);
         }
 
-        /** Empty if it is absent. */
+        /** Returns a parameter, or an empty string if it is absent. */
         public String text(String name) {
             return parameters.getOrDefault(name, "");
         }
 
-        /** False if it is absent. */
+        /** Returns a boolean parameter, or false if it is absent. */
         public boolean flag(String name) {
             String text = parameters.getOrDefault(name, "false");
             if (!text.equals("true") && !text.equals("false")) {
@@ -239,10 +245,10 @@ public final class AdminCall {
                     return value;
                 }
             } catch (NumberFormatException wrong) {
-                // told below
+                // Reported below.
             }
             throw invalid(
-                    "'%s': '%s' is no whole number from %d to %d"
+                    "'%s': '%s' is not a whole number from %d to %d"
                             .formatted(name, text, least, most));
         }
     }
@@ -269,7 +275,7 @@ public final class AdminCall {
             return node.hasNonNull(name);
         }
 
-        /** Whether it is there, perhaps as null. */
+        /** Returns true if the member is present, even if its value is null. */
         public boolean mentions(String name) {
             return node.has(name);
         }
@@ -284,7 +290,7 @@ public final class AdminCall {
             return body;
         }
 
-        /** The objects of a list, each of which may have these members and no others. */
+        /** Returns the objects of a list. Refuses any member other than the given ones. */
         public List<Body> objects(String name, String... members) {
             List<Body> objects = new ArrayList<>();
             for (JsonNode item : node.path(name)) {
@@ -316,13 +322,13 @@ public final class AdminCall {
             return text;
         }
 
-        /** The text, or null if it is absent. */
+        /** Returns a string member, or null if it is absent. */
         public @Nullable String optional(String name) {
             if (!has(name)) {
                 return null;
             }
             if (!node.get(name).isTextual()) {
-                throw invalid("'" + name + "' must be a text");
+                throw invalid("'" + name + "' must be a string");
             }
             return node.get(name).textValue();
         }
@@ -367,24 +373,25 @@ public final class AdminCall {
             }
         }
 
-        /** A list of texts; empty if it is absent. */
+        /** Returns a list of strings, which is empty if the member is absent. */
         public List<String> texts(String name) {
             List<String> texts = new ArrayList<>();
             for (JsonNode item : node.path(name)) {
                 if (!item.isTextual()) {
-                    throw invalid("'" + name + "' must be a list of texts");
+                    throw invalid("'" + name + "' must be a list of strings");
                 }
                 texts.add(item.textValue());
             }
             if (has(name) && !node.get(name).isArray()) {
-                throw invalid("'" + name + "' must be a list of texts");
+                throw invalid("'" + name + "' must be a list of strings");
             }
             return texts;
         }
 
         /**
-         * An object whose values are texts, numbers, flags (taken as text), lists of them (joined
-         * by commas) or null. Durations and sizes come in the unit that the name ends with.
+         * Returns an object member as a map of strings. Its values may be strings, numbers,
+         * booleans, lists of these (joined by commas) or null. Durations and sizes are converted to
+         * the unit with which the key ends.
          */
         public Map<String, @Nullable String> map(String name) {
             Map<String, @Nullable String> map = new LinkedHashMap<>();
@@ -417,7 +424,7 @@ public final class AdminCall {
             return String.join(",", items);
         }
 
-        /** As {@link #map}, but null is as if it were not there: the default. */
+        /** Like {@link #map}, but omits null values, so that their defaults apply. */
         public Map<String, String> settings(String name) {
             Map<String, String> settings = new LinkedHashMap<>();
             for (Map.Entry<String, @Nullable String> entry : map(name).entrySet()) {
@@ -429,7 +436,7 @@ public final class AdminCall {
             return settings;
         }
 
-        /** As {@link #map}, but null is refused. */
+        /** Like {@link #map}, but refuses null values. */
         public Map<String, String> values(String name) {
             Map<String, String> values = new LinkedHashMap<>();
             for (Map.Entry<String, @Nullable String> entry : map(name).entrySet()) {

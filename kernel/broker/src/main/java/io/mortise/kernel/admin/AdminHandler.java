@@ -4,13 +4,16 @@ package io.mortise.kernel.admin;
 
 import org.jspecify.annotations.Nullable;
 
-/** Answers one kind of request; on a virtual thread, may block. */
+/** Handles the requests of one route. Runs on a virtual thread and may block. */
 @FunctionalInterface
 public interface AdminHandler {
     /**
-     * @return what the body says as JSON: maps, lists, records, numbers, texts; null for an empty
-     *     object
-     * @throws io.mortise.spi.RefusedException answered with its reason; anything else is a bug
+     * Handles a request.
+     *
+     * @return the response body, which is written as JSON: maps, lists, records, numbers or
+     *     strings; null for an empty object
+     * @throws io.mortise.spi.RefusedException to answer with its reason; any other exception is
+     *     treated as a bug
      */
     @Nullable Object handle(AdminCall call) throws Exception;
 }

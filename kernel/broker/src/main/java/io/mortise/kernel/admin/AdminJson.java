@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.Map;
 
-/** Answers as JSON. */
+/** Builds the JSON responses of the admin API. */
 final class AdminJson {
     /** Bounds the memory of a parsed request, which is many times its bytes if values are small. */
     static final int MAX_REQUEST_TOKENS = 600_000;
@@ -50,7 +50,10 @@ final class AdminJson {
                 Map.of("reason", refusal.reason().name(), "message", refusal.message()));
     }
 
-    /** A member of an answer as text, without building the rest; null if there is none. */
+    /**
+     * Returns one member of a response as a string without building the whole tree, or null if it
+     * is absent.
+     */
     static @Nullable String member(byte[] answer, String name) {
         try (JsonParser parser = MAPPER.createParser(answer)) {
             parser.nextToken();
@@ -62,7 +65,7 @@ final class AdminJson {
             }
             return null;
         } catch (IOException e) {
-            throw new IllegalStateException("an answer that is no JSON", e);
+            throw new IllegalStateException("the response is not valid JSON", e);
         }
     }
 
@@ -70,7 +73,8 @@ final class AdminJson {
         try {
             return new Response(status, MAPPER.writeValueAsBytes(body));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("an answer that is no JSON: " + body.getClass(), e);
+            throw new IllegalStateException(
+                    "cannot write the response as JSON: " + body.getClass(), e);
         }
     }
 

@@ -32,8 +32,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The ways into the administration: the admin token, and sessions that begin with a password or a
- * one-time link. {@code /login}, {@code /logout}, {@code /me}, {@code /login-links}. Any thread.
+ * Authenticates callers of the admin API, by the admin token or by a session that was opened with a
+ * password or a one-time link. Serves {@code /login}, {@code /logout}, {@code /me} and {@code
+ * /login-links}. Thread-safe.
  */
 public final class AdminLogins {
     static final String PATH = "/api/v1/login";
@@ -45,15 +46,19 @@ public final class AdminLogins {
     private final Supplier<@Nullable String> consoleUrl;
 
     /**
-     * How a login ended.
+     * The result of a login attempt.
      *
-     * @param caller who came in; nobody if it was refused, since a name may be a mistyped password
+     * @param caller the authenticated caller; anonymous if the login was refused, because the user
+     *     name may be a mistyped password
      */
     record Outcome(Caller caller, Response response) {}
 
     /**
-     * @param adminToken whose bearer may do everything
-     * @param consoleUrl where browsers find the console, ending with a slash; null while nowhere
+     * Creates the login handling.
+     *
+     * @param adminToken the token that grants all rights
+     * @param consoleUrl supplies the console's URL with a trailing slash, or null while no console
+     *     is served
      */
     public AdminLogins(
             String adminToken,
@@ -66,7 +71,8 @@ public final class AdminLogins {
         this.sessions = sessions;
         this.roles = roles;
         this.consoleUrl = consoleUrl;
-        security.onRevoked(sessions::endAllOf); // both live as long as the broker
+        security.onRevoked(
+                sessions::endAllOf); // Never unregistered: both live as long as the broker.
     }
 
     void addRoutes(AdminRouter router) {
@@ -85,9 +91,9 @@ public final class AdminLogins {
     }
 
     /**
-     * Judges a login. Does not wait for a password's hash.
+     * Checks a login request. Does not block while the password is hashed.
      *
-     * @throws RefusedException the body is wrong
+     * @throws RefusedException if the body is invalid
      */
     CompletableFuture<Outcome> logIn(Request request, InetSocketAddress remote) {
         String host = remote.getAddress().getHostAddress();
@@ -104,9 +110,9 @@ public final class AdminLogins {
                             ? admitted(Caller.OWNER.principal(), Admission.UNLIMITED, host)
                             : refused(
                                     nobody,
-                                    "the link was used already, or is older than an hour or than"
-                                            + " the broker's start: 'mortise console' prints a new"
-                                            + " one"));
+                                    "the link was used already, is older than an hour, or was"
+                                        + " created before the broker started. 'mortise console'"
+                                        + " prints a new one"));
         }
         var outcome = new CompletableFuture<Outcome>();
         byte[] password = body.text("password").getBytes(UTF_8);
@@ -118,7 +124,9 @@ public final class AdminLogins {
         return outcome;
     }
 
-    /** Where the verdict is told: a revocation that comes later finds the session. */
+    /**
+     * Opens the session inside the authentication callback, so that a later revocation finds it.
+     */
     private Outcome judged(
             @Nullable Admission admission, @Nullable Refusal refusal, Caller nobody) {
         if (admission != null && !admission.principal().anonymous()) {
@@ -161,19 +169,24 @@ public final class AdminLogins {
     private @Nullable Object logOut(AdminCall call) {
         String session = call.rights().caller().session();
         if (session == null) {
-            throw AdminCall.invalid("this request came in no session, so there is none to end");
+            throw AdminCall.invalid(
+                    "cannot log out: this request does not belong to a login session");
         }
         sessions.end(session);
         return null;
     }
 
-    /** Not for users, who would lose their names by it, and sessions, which would never end. */
+    /**
+     * Creates a login link. Users may not, because the link would replace their identity with the
+     * owner's. Sessions may not, because they could renew themselves forever.
+     */
     private Object newLink(AdminCall call) {
         Caller caller = call.rights().caller();
         if (!caller.principal().isBroker() || caller.session() != null) {
             throw new RefusedException(
                     Reason.NOT_AUTHORIZED,
-                    "only the command line (mortise console) and the admin token make links");
+                    "only the command line (mortise console) and the admin token can create login"
+                            + " links");
         }
         String url = consoleUrl.get();
         if (url == null) {
@@ -187,13 +200,13 @@ public final class AdminLogins {
                 "token", token.secret(), "url", link(url, token), "expires", token.expiresMillis());
     }
 
-    /** A link that logs in the owner once; null if there is no console. */
+    /** Returns a one-time link that logs in as the owner, or null if there is no console. */
     public @Nullable String link() {
         String url = consoleUrl.get();
         return url == null ? null : link(url, sessions.oneTimeToken());
     }
 
-    /** In the fragment, which browsers send to no server and no proxy's log. */
+    /** Puts the token in the URL fragment, which browsers do not send to servers or proxies. */
     private static String link(String url, Token token) {
         return url + "#token=" + token.secret();
     }

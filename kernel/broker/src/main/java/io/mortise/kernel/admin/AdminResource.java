@@ -7,14 +7,14 @@ import io.mortise.spi.admin.Administration.Response;
 
 import java.util.List;
 
-/** A family of paths that answers for itself. */
+/** A group of paths that does its own routing and authorization. */
 public interface AdminResource {
-    /** Whether the path is one of these. */
+    /** Returns true if this resource handles the path. */
     boolean owns(String path);
 
-    /** What it answers, as {@link AdminRouter#operations} lists it. */
+    /** Returns the supported operations in the format of {@link AdminRouter#operations}. */
     List<String> operations();
 
-    /** Answers as far as the caller's rights go; on a virtual thread, may block. */
+    /** Handles a request within the caller's rights. Runs on a virtual thread and may block. */
     Response handle(CallerRights rights, Request request);
 }

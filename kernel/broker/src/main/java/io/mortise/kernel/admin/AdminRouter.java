@@ -33,16 +33,25 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Finds who answers a request and turns what goes wrong into answers. Any thread. */
+/**
+ * Dispatches administrative requests to their handlers, and converts exceptions to error responses.
+ * Thread-safe.
+ */
 public final class AdminRouter implements Administration {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRouter.class);
     private static final String ROOT = "/api/v1";
     private static final int MAX_AT_ONCE = 64;
 
-    /** Requests that take turns are counted apart, so that they leave room for all others. */
+    /**
+     * The limit for requests that need a share of {@link WorkingMemory}. They are counted
+     * separately, so that they cannot crowd out other requests.
+     */
     private static final int MAX_TAKING_TURNS = 256;
 
-    /** Their answers have a {@code next}, which they take as {@code from}. */
+    /**
+     * The paths that can be followed as events. Their responses have a {@code next}, which the next
+     * request passes as {@code from}.
+     */
     private static final List<String> FOLLOWED =
             List.of(ROOT + "/messages", ROOT + "/statistics", ROOT + "/audit");
 
@@ -61,8 +70,10 @@ public final class AdminRouter implements Administration {
     private final WorkingMemory memory = new WorkingMemory();
 
     /**
-     * @param security judges everybody but the owner
-     * @param metrics in Prometheus' text format
+     * Creates a router with the routes for health, logins, the audit log and the OpenAPI document.
+     *
+     * @param security authorizes all callers except the owner
+     * @param metrics supplies the metrics in Prometheus' text format
      */
     public AdminRouter(
             Scheduler scheduler,
@@ -86,8 +97,8 @@ public final class AdminRouter implements Administration {
     /**
      * Adds a route.
      *
-     * @param pattern below {@code /api/v1}, with {@code {name}} for a part that varies: {@code
-     *     /topics/{name}}
+     * @param pattern the path below {@code /api/v1}, in which {@code {name}} is a variable segment,
+     *     as in {@code /topics/{name}}
      */
     public Registration route(String method, String pattern, Right right, AdminHandler handler) {
         Route route = new Route(method, (ROOT + pattern).split("/", -1), right, handler);
@@ -95,13 +106,13 @@ public final class AdminRouter implements Administration {
         return () -> routes.remove(route);
     }
 
-    /** Adds a family of paths that answers for itself; asked before the routes. */
+    /** Adds a resource that does its own routing. Resources take precedence over routes. */
     public Registration mount(AdminResource resource) {
         resources.add(resource);
         return () -> resources.remove(resource);
     }
 
-    /** All that is answered, each as method and pattern: {@code GET /api/v1/topics/{name}}. */
+    /** Returns all operations as method and pattern, such as {@code GET /api/v1/topics/{name}}. */
     public List<String> operations() {
         List<String> all = new ArrayList<>(List.of("POST " + AdminLogins.PATH));
         routes.forEach(route -> all.add(route.method + " " + String.join("/", route.pattern)));
@@ -126,7 +137,12 @@ public final class AdminRouter implements Administration {
         int limit = share == null ? MAX_AT_ONCE : MAX_TAKING_TURNS;
         if (count.incrementAndGet() > limit) {
             count.decrementAndGet();
-            answer.complete(refused(Reason.BUSY, limit + " administrative requests run already"));
+            answer.complete(
+                    refused(
+                            Reason.BUSY,
+                            limit
+                                    + " administrative requests are already running; try again"
+                                    + " later"));
         } else {
             scheduler.execute(
                     () -> {
@@ -164,12 +180,14 @@ public final class AdminRouter implements Administration {
     public CompletionStage<Event> follow(Caller caller, Request request, @Nullable String after) {
         if (!request.method().equals("GET") || !FOLLOWED.contains(request.path())) {
             Response refusal =
-                    refused(Reason.UNSUPPORTED, "events come from GET of " + FOLLOWED + " only");
+                    refused(
+                            Reason.UNSUPPORTED,
+                            "events are available only for GET requests to " + FOLLOWED);
             return CompletableFuture.completedFuture(new Event(refusal, null));
         }
         Map<String, String> query = new HashMap<>(request.query());
         if (after != null) {
-            query.remove("seconds"); // of the first answer alone
+            query.remove("seconds"); // These two apply only to the first response.
             query.remove("before");
             query.put("from", after);
         }
@@ -178,25 +196,29 @@ public final class AdminRouter implements Administration {
     }
 
     /**
-     * Puts a request into the audit log, if it belongs there; blocks.
+     * Writes a request to the audit log if it is of an audited kind. Blocks.
      *
-     * @return the response
+     * @return the given response
      */
     public Response recorded(Caller caller, Request request, Response response) {
         try {
             audit.record(caller, request, response);
         } catch (RuntimeException e) {
-            LOG.error("The request {} {} is not audited.", request.method(), request.path(), e);
+            LOG.error(
+                    "Cannot write the request {} {} to the audit log.",
+                    request.method(),
+                    request.path(),
+                    e);
         }
         return response;
     }
 
-    /** The audit log, for what is changed by other ways than this one. */
+    /** Returns the audit log, for changes that are not made through this router. */
     public Audit audit() {
         return audit.log().forPlugins(scheduler::execute);
     }
 
-    /** What that caller may do. */
+    /** Returns the rights of a caller. */
     public CallerRights rights(Caller caller) {
         return new CallerRights(security, caller);
     }
@@ -249,7 +271,7 @@ public final class AdminRouter implements Administration {
         throw new RefusedException(
                 Reason.UNKNOWN_RESOURCE,
                 known
-                        ? request.path() + " does not know " + request.method()
+                        ? request.path() + " does not support " + request.method()
                         : "there is nothing at " + request.path());
     }
 
@@ -272,8 +294,8 @@ public final class AdminRouter implements Administration {
     }
 
     /**
-     * A segment as it was meant (RFC 3986, section 2.1); a plus sign is one. Browsers drop the
-     * segments {@code .} and {@code ..} however they are escaped, so {@code =.} and {@code =..}
+     * Percent-decodes a path segment (RFC 3986, section 2.1) and keeps plus signs. Browsers remove
+     * the segments {@code .} and {@code ..} however they are escaped, so {@code =.} and {@code =..}
      * stand for them.
      */
     private static String decoded(String segment) {

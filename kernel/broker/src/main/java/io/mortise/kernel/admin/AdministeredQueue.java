@@ -29,13 +29,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A queue with what the protocol that declared it knows.
+ * A queue together with its description by the protocol that declared it.
  *
- * @param protocol null while it does not run, or says nothing of queues
+ * @param protocol null if that protocol is not running or does not describe queues
  */
 record AdministeredQueue(
         NamedQueue queue, @Nullable ProtocolQueues protocol, Description description) {
-    /** The queue in the request's path, if the caller may do that to it. */
+    /**
+     * Returns the queue in the request's path, or refuses if the caller may not perform the
+     * operation on it.
+     */
     static AdministeredQueue of(
             AdminCall call, Operation operation, QueueRegistry queues, RunningProtocols protocols) {
         String name = call.variable("name");
@@ -120,12 +123,15 @@ record AdministeredQueue(
         return isShared(queue.spec().name());
     }
 
-    /** What waits in it by now. */
+    /** Returns the messages that are waiting in the queue now. Blocks. */
     WaitingMessages waiting() {
         return queue.waiting(Runnable::run).toCompletableFuture().join();
     }
 
-    /** Null unless it is a dead letter of another queue: one that is back where it died is none. */
+    /**
+     * Returns why and where a message was dead-lettered. Returns null if it is not a dead letter,
+     * or if it is back in the queue that dead-lettered it.
+     */
     @Nullable Death deathOf(StoredMessage message) {
         Death death = protocol == null ? null : protocol.deathOf(message);
         return death == null || death.queue().equals(description.name()) ? null : death;

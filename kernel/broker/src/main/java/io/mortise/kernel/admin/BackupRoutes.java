@@ -17,12 +17,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** {@code /backups}: copies of everything, one at a time. */
+/** {@code /backups}: creates full backups, one at a time. */
 public final class BackupRoutes {
     private final Source source;
     private final AtomicBoolean running = new AtomicBoolean();
 
-    /** Gives what a backup that begins now is made of. */
+    /** Supplies the inputs of a backup that starts now. */
     @FunctionalInterface
     public interface Source {
         BackupSource now() throws IOException;
@@ -44,7 +44,7 @@ public final class BackupRoutes {
     private Object create(AdminCall call) throws IOException {
         Path file = file(call.body("file").text("file"));
         if (!running.compareAndSet(false, true)) {
-            throw new RefusedException(Reason.BUSY, "another backup is being made");
+            throw new RefusedException(Reason.BUSY, "another backup is in progress");
         }
         try {
             return create(file);

@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
 
-/** What the caller of a request may do, by the rules that clients are judged by. Any thread. */
+/**
+ * The rights of a request's caller, under the same access rules that apply to clients. Thread-safe.
+ */
 public final class CallerRights {
-    /** What concerns the broker as a whole is the resource of this name and type CLUSTER. */
+    /** The name of the CLUSTER resource that stands for the broker as a whole. */
     static final String BROKER = "broker";
 
     private final BrokerSecurity security;
@@ -30,11 +32,11 @@ public final class CallerRights {
     }
 
     /**
-     * Whether the rules allow it. As long as there is neither a user nor a rule, clients may do
-     * everything, but administration is the owner's.
+     * Returns true if the rules allow the operation. While there is neither a user nor a rule,
+     * clients may do everything, but only the owner may administer the broker.
      *
-     * @param tenant of the resource; plugins, connectors and the broker itself have none, and are
-     *     judged in the default one
+     * @param tenant the resource's tenant; plugins, connectors and the broker itself have none, and
+     *     are checked in the default tenant
      */
     public boolean allow(TenantId tenant, Operation operation, ResourceType type, String name) {
         Principal principal = in(hasTenant(type) ? tenant : TenantId.DEFAULT);
@@ -43,7 +45,7 @@ public final class CallerRights {
                 && security.allowed(principal, caller.host(), operation, type, name);
     }
 
-    /** Why it is refused, or null if the rules allow it; the log names who is refused. */
+    /** Returns null if the rules allow the operation. Otherwise logs and returns the refusal. */
     public @Nullable Refusal refusal(
             TenantId tenant, Operation operation, ResourceType type, String name) {
         if (allow(tenant, operation, type, name)) {
@@ -60,7 +62,7 @@ public final class CallerRights {
                                 name));
     }
 
-    /** The same for what concerns the broker as a whole. */
+    /** Like {@link #refusal}, for an operation on the broker as a whole. */
     public @Nullable Refusal onBroker(Operation operation) {
         return refusal(TenantId.DEFAULT, operation, ResourceType.CLUSTER, BROKER);
     }
@@ -73,7 +75,7 @@ public final class CallerRights {
         }
     }
 
-    /** The same for every topic whose name begins so, future ones included. */
+    /** Like {@link #require}, for every topic with the prefix, including future ones. */
     void requireOnTopics(TenantId tenant, Operation operation, String prefix) {
         require(tenant, operation, ResourceType.TOPIC, prefix + "*");
         Principal principal = in(tenant);
@@ -90,8 +92,9 @@ public final class CallerRights {
     }
 
     /**
-     * Who the caller is in a tenant: itself in its own, and a user of the default one wherever a
-     * rule lets it in. Null if it is nobody there.
+     * Returns the caller's principal in a tenant, or null if it has none there. Users of the
+     * default tenant have one in every tenant, subject to that tenant's rules. Other users have one
+     * only in their own tenant.
      */
     @Nullable Principal in(TenantId tenant) {
         Principal principal = caller.principal();

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** {@code /clients}: who is connected, by whichever protocol, and what each does. */
+/** {@code /clients}: lists, describes and closes the client connections of all protocols. */
 public final class ClientRoutes {
     private final Listeners listeners;
     private final SessionDirectory sessions;
@@ -67,7 +67,10 @@ public final class ClientRoutes {
                 || user != null && page.matches(user);
     }
 
-    /** Shows the clients of the request's tenant; those not known yet are the default one's. */
+    /**
+     * Visits the clients of the request's tenant. Unauthenticated clients belong to the default
+     * tenant.
+     */
     private void each(AdminCall call, Consumer<Client> visitor) {
         TenantId tenant = call.tenant();
         listeners.eachClient(
@@ -91,7 +94,7 @@ public final class ClientRoutes {
                 });
         if (found.isEmpty()) {
             throw new RefusedException(
-                    Reason.UNKNOWN_RESOURCE, "no client of id '" + id + "' is connected");
+                    Reason.UNKNOWN_RESOURCE, "no client with id '" + id + "' is connected");
         }
         return found.getFirst();
     }

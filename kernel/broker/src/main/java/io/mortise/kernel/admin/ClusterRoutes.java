@@ -10,15 +10,17 @@ import io.mortise.spi.security.Operation;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** {@code /cluster}: which broker this is and what it holds. */
+/**
+ * {@code /cluster}: the broker's identity, and its numbers of topics, users, rules and connectors.
+ */
 public final class ClusterRoutes {
     private ClusterRoutes() {}
 
     /**
-     * Adds the routes.
+     * Adds the route.
      *
-     * @param carrier of the metadata, for people
-     * @param version of Mortise
+     * @param carrier the display name of the metadata carrier
+     * @param version the Mortise version
      */
     public static void add(
             AdminRouter router, Broker broker, Metadata metadata, String carrier, String version) {

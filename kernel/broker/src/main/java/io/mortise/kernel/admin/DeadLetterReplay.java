@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * One replay: sends the dead letters that wait in a queue back to where they died. A letter leaves
- * only when its copy is durable, so a crash may double those under way and loses none. What cannot
- * go back stays where it is, untouched. Blocks.
+ * One replay, which sends the dead letters in a queue back to the queues that dead-lettered them. A
+ * message is removed only after its copy is durable, so a crash may duplicate messages in flight
+ * but loses none. Messages that cannot be replayed stay in the queue unchanged. Blocks.
  */
 final class DeadLetterReplay {
     private static final int MOST_UNDER_WAY = 500;
@@ -43,15 +43,18 @@ final class DeadLetterReplay {
     private long replayed;
     private long skipped;
 
-    /** Of what waits by now: a letter that dies again meanwhile is not replayed twice. */
+    /**
+     * Covers only the messages that are waiting now, so a message that is dead-lettered again
+     * during the replay is not replayed twice.
+     */
     DeadLetterReplay(AdminCall call, AdministeredQueue source, MessageBrowser browser) {
         ProtocolQueues known = source.protocol();
         if (known == null) {
             throw new RefusedException(
                     Reason.NOT_READY,
-                    "the protocol that knows the dead letters of queue '"
+                    "cannot replay dead letters: the protocol plugin of queue '"
                             + source.description().name()
-                            + "' does not run");
+                            + "' is not running");
         }
         this.call = call;
         this.source = source;
@@ -60,7 +63,7 @@ final class DeadLetterReplay {
         this.waiting = source.waiting();
     }
 
-    /** Replays up to {@code limit} letters, and answers what became of them. */
+    /** Replays up to {@code limit} messages, and returns how many were replayed and skipped. */
     Map<String, Object> run(long limit) {
         var scan = new QueueScan(waiting, browser);
         while (replayed < limit) {
@@ -84,7 +87,7 @@ final class DeadLetterReplay {
     private boolean send(Run run, StoredMessage message) {
         Death death = source.deathOf(message);
         if (death == null) {
-            skip("it is no dead letter");
+            skip("it is not a dead letter");
         } else if (!call.allows(Operation.WRITE, ResourceType.QUEUE, death.queue())) {
             skip("the caller may not write to queue '" + death.queue() + "'");
         } else {
@@ -101,7 +104,7 @@ final class DeadLetterReplay {
         return true;
     }
 
-    /** Waits for the copies, then takes their letters out of the queue. */
+    /** Waits until the copies are durable, then removes the originals from the queue. */
     private void settle() {
         List<Run> done = new ArrayList<>();
         for (Sent sent : underWay) {

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code /delayed}: the messages that wait to enter each topic, and cancelling them. */
+/** {@code /delayed}: lists and cancels the delayed messages of each topic. */
 public final class DelayedRoutes {
     private static final Pattern CURSOR = Pattern.compile("([0-9]{1,19}):([0-9]{1,19})");
 

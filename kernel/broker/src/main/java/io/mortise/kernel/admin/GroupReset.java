@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Where a request wants a group to read on. Finds that out, and changes nothing. */
+/** Computes the new positions that a reset request asks for. Does not change the group. */
 final class GroupReset {
     private enum Target {
         EARLIEST,
@@ -30,10 +30,10 @@ final class GroupReset {
     }
 
     /**
-     * What becomes of one position.
+     * The change of one position.
      *
-     * @param from null if the group has none in that partition
-     * @param lag afterwards
+     * @param from the current offset, or null if the group has none in the partition
+     * @param lag the lag after the reset
      */
     record Move(String topic, int partition, @Nullable Long from, long to, long lag) {}
 
@@ -57,12 +57,15 @@ final class GroupReset {
         this.preview = body.flag("preview");
     }
 
-    /** Refuses a body that does not say where to, or says more than is heeded. */
+    /**
+     * Parses the request. Refuses a body that has no target, or has members that do not apply to
+     * the target.
+     */
     static GroupReset of(AdminCall call, Topics topics) {
         AdminCall.Body body =
                 call.body("to", "timestamp", "offset", "topic", "partition", "preview");
         if (!body.has("to")) {
-            throw AdminCall.invalid("'to' is missing: earliest, latest, time or offset");
+            throw AdminCall.invalid("'to' is missing: use earliest, latest, time or offset");
         }
         if (body.has("partition") && (!body.has("topic") || body.integer("partition", 0) < 0)) {
             throw AdminCall.invalid("'partition' is counted from 0, and needs a 'topic'");
@@ -76,17 +79,20 @@ final class GroupReset {
             throw AdminCall.invalid("'to': '%s' needs '%s', 0 or more".formatted(target, name));
         }
         if (!needed && body.has(name)) {
-            throw AdminCall.invalid("'%s' goes with 'to': '%s' only".formatted(name, target));
+            throw AdminCall.invalid("'%s' is allowed only with 'to': '%s'".formatted(name, target));
         }
         return value;
     }
 
-    /** Whether the request only asks what would happen. */
+    /** Returns true if the request is a dry run. */
     boolean isPreview() {
         return preview;
     }
 
-    /** Of the topic that is named, or else wherever the group has a position; never none. */
+    /**
+     * Returns the changes for the requested topic, or else for all partitions in which the group
+     * has a position. Never empty.
+     */
     List<Move> moves(Group group) {
         Map<String, Map<Integer, Long>> now = new TreeMap<>();
         group.positions()
@@ -128,7 +134,7 @@ final class GroupReset {
         return topics.find(call.tenant(), name);
     }
 
-    /** What lies outside the log becomes its start or its end, as with Kafka's own tool. */
+    /** Clamps an offset outside the log to its start or end, as Kafka's own tool does. */
     private Move move(Topic topic, int index, @Nullable Long from) {
         Partition partition = partition(topic, index);
         long wanted =
@@ -149,14 +155,14 @@ final class GroupReset {
     private static Partition partition(Topic topic, int index) {
         if (index >= topic.partitionCount()) {
             throw AdminCall.invalid(
-                    "topic '%s' has no partition %d: they are 0 to %d"
+                    "topic '%s' has no partition %d: its partitions are 0 to %d"
                             .formatted(topic.name(), index, topic.partitionCount() - 1));
         }
         Partition partition = topic.partition(index);
         if (partition == null) {
             throw new RefusedException(
                     Reason.NOT_READY,
-                    "partition %s-%d is not served now".formatted(topic.name(), index));
+                    "partition %s-%d is currently unavailable".formatted(topic.name(), index));
         }
         return partition;
     }

@@ -30,9 +30,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
 /**
- * {@code /groups}: groups of readers that keep their own positions, and how far behind they are.
- * Each protocol has its own names: without {@code ?protocol=}, a name means the group of the first
- * protocol in the alphabet that has one.
+ * {@code /groups}: consumer groups and their lag. Each protocol has its own namespace of groups.
+ * Without {@code ?protocol=}, a name refers to the group of the alphabetically first protocol that
+ * has a group of that name.
  */
 public final class GroupRoutes {
     private final RunningProtocols protocols;
@@ -52,7 +52,7 @@ public final class GroupRoutes {
                 "/groups/{name}",
                 Right.to(Operation.DESCRIBE, ResourceType.GROUP),
                 routes::details);
-        // The rights that Kafka asks for to commit offsets, and to delete a group.
+        // The rights that Kafka requires to commit offsets and to delete a group.
         router.route(
                 "POST",
                 "/groups/{name}/reset",
@@ -66,7 +66,7 @@ public final class GroupRoutes {
     }
 
     record Named(String protocol, ConsumerGroups owner, String name) {
-        /** Null if there is no such group. */
+        /** Returns the group, or null if it does not exist. */
         @Nullable Group read(TenantId tenant) {
             try {
                 return owner.group(tenant, name).toCompletableFuture().join();
@@ -87,7 +87,9 @@ public final class GroupRoutes {
             }
             throw new RefusedException(
                     Reason.UNSUPPORTED,
-                    "the plugin of group '" + group.name() + "' cannot change it: upgrade it");
+                    "the plugin of group '"
+                            + group.name()
+                            + "' does not support changing groups: upgrade the plugin");
         }
     }
 
@@ -99,7 +101,7 @@ public final class GroupRoutes {
             for (String name : owner.groupNames(call.tenant()).toCompletableFuture().join()) {
                 if (page.matches(name)
                         && call.allows(Operation.DESCRIBE, ResourceType.GROUP, name)) {
-                    // A second group of a name comes right behind the first.
+                    // Another protocol's group of the same name sorts directly after the first.
                     String key = listed.add(name) ? name : name + '\1' + each.getKey();
                     page.offer(key, new Named(each.getKey(), owner, name));
                 }
@@ -113,7 +115,7 @@ public final class GroupRoutes {
                 });
     }
 
-    /** By protocol: all, or the one that the query names. */
+    /** Returns the groups of all protocols, or of the one in the query, by protocol name. */
     private Map<String, ConsumerGroups> owners(AdminCall call) {
         String wanted = call.anyQuery().text("protocol");
         Map<String, ConsumerGroups> owners = new TreeMap<>(protocols.with(ConsumerGroups.class));
@@ -224,7 +226,10 @@ public final class GroupRoutes {
         return Math.max(0, end - position.offset() - position.confirmedBeyond());
     }
 
-    /** -1 if the partition is not served, or there is no such topic any more. */
+    /**
+     * Returns the partition's high watermark, or -1 if the partition is unavailable or the topic
+     * has been deleted.
+     */
     static long end(Topics topics, TenantId tenant, Position position) {
         Topic topic = topics.find(tenant, position.topic());
         Partition partition =

@@ -13,8 +13,8 @@ import java.util.Base64;
 import java.util.Map;
 
 /**
- * Bytes as members of JSON: {@code name} if they are UTF-8 text, otherwise {@code nameBase64}; null
- * for none.
+ * Represents bytes as a JSON member: {@code name} for UTF-8 text and for null, otherwise {@code
+ * nameBase64}.
  */
 final class JsonBytes {
     private static final String BASE64 = "Base64";
@@ -33,7 +33,7 @@ final class JsonBytes {
         }
     }
 
-    /** Null if neither member is there, or it is null. */
+    /** Returns the bytes, or null if both members are absent or null. */
     static byte @Nullable [] get(AdminCall.Body body, String name) {
         String text = body.optional(name);
         String encoded = body.optional(name + BASE64);
@@ -50,7 +50,7 @@ final class JsonBytes {
         }
     }
 
-    /** The beginning; of text, whole characters. */
+    /** Truncates the bytes to at most {@code most}, without splitting a UTF-8 character. */
     static byte @Nullable [] cut(byte @Nullable [] bytes, int most) {
         if (bytes == null || bytes.length <= most) {
             return bytes;

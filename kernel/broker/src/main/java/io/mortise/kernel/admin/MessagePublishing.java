@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Publishes what a request's body says: one message, or a list in that order. */
+/** Publishes the message in a request's body, or a list of messages in order. */
 final class MessagePublishing {
     private static final byte AT_MOST_ONCE = 0;
     private static final byte AT_LEAST_ONCE = 1;
@@ -49,7 +49,10 @@ final class MessagePublishing {
         this.publisher = publisher;
     }
 
-    /** Answers when all are as durable as their topics ask; those of QoS 0 have their place. */
+    /**
+     * Returns when all messages are as durable as their topics require. For QoS 0, waits only until
+     * the offset is assigned.
+     */
     Object publish(AdminCall call) {
         var sequence = new PublishSequence();
         List<AdminCall.Body> bodies =
@@ -64,7 +67,8 @@ final class MessagePublishing {
                         "qos",
                         "retain",
                         "expirySeconds");
-        List<Draft> drafts = bodies.stream().map(Draft::of).toList(); // all are checked first
+        List<Draft> drafts =
+                bodies.stream().map(Draft::of).toList(); // Validate all before publishing any.
         List<CompletableFuture<Published>> sent = new ArrayList<>();
         for (Draft draft : drafts) {
             sent.add(publish(call, sequence, draft).toCompletableFuture());
@@ -146,7 +150,7 @@ final class MessagePublishing {
         Topic topic = topic(call, draft.topic);
         if (draft.partition >= topic.partitionCount()) {
             throw AdminCall.invalid(
-                    "topic '%s' has no partition %d: they are 0 to %d"
+                    "topic '%s' has no partition %d: its partitions are 0 to %d"
                             .formatted(topic.name(), draft.partition, topic.partitionCount() - 1));
         }
         return publisher.append(
@@ -190,11 +194,12 @@ final class MessagePublishing {
             byte[] value = JsonBytes.get(body, "value");
             int partition = body.integer("partition", -1);
             if (value == null && !body.mentions("value")) {
-                throw AdminCall.invalid("'value' is missing; null is a record without one");
+                throw AdminCall.invalid(
+                        "'value' is missing; use null for a record without a value");
             }
             if ((key != null || partition >= 0 || value == null) && !TopicNames.legal(topic)) {
                 throw AdminCall.invalid(
-                        "'%s' is no topic's name: with 'key', 'partition' or a null 'value', name"
+                        "'%s' is not a valid topic name: with 'key', 'partition' or a null 'value', name"
                                         .formatted(topic)
                                 + " the topic alone");
             }
@@ -210,10 +215,10 @@ final class MessagePublishing {
         }
 
         private static byte qos(AdminCall.Body body, String topic) {
-            // What begins with $ is not kept, and cannot be promised.
+            // Topics that begin with $ are not stored, so they cannot offer QoS 1.
             int qos = body.integer("qos", topic.startsWith("$") ? AT_MOST_ONCE : AT_LEAST_ONCE);
             if (qos < AT_MOST_ONCE || qos > EXACTLY_ONCE) {
-                throw AdminCall.invalid("'qos' is 0, 1 or 2, not " + qos);
+                throw AdminCall.invalid("'qos' must be 0, 1 or 2, not " + qos);
             }
             return (byte) qos;
         }
@@ -221,7 +226,7 @@ final class MessagePublishing {
         private static long expiry(AdminCall.Body body) {
             long seconds = body.number("expirySeconds", -1);
             if (seconds > MOST_EXPIRY_SECONDS || seconds < 0 && body.has("expirySeconds")) {
-                throw AdminCall.invalid("'expirySeconds' is not from 0 to " + MOST_EXPIRY_SECONDS);
+                throw AdminCall.invalid("'expirySeconds' must be from 0 to " + MOST_EXPIRY_SECONDS);
             }
             return seconds;
         }
@@ -240,7 +245,10 @@ final class MessagePublishing {
             return List.copyOf(headers);
         }
 
-        /** Where it is published to; null if only a record can be it. */
+        /**
+         * Returns the address to publish to, or null if the message can only be appended as a plain
+         * record.
+         */
         @Nullable Address address() {
             if (partition >= 0) {
                 return null;

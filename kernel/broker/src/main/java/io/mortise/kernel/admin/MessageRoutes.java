@@ -29,7 +29,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** {@code /messages}: what is in a topic, whichever protocol it came by; and publishing to it. */
+/**
+ * {@code /messages}: reads a topic's messages, regardless of the protocol that wrote them, and
+ * publishes messages.
+ */
 public final class MessageRoutes {
     private static final int DEFAULT_MESSAGES = 100;
     private static final int MOST_MESSAGES = 10_000;
@@ -119,7 +122,7 @@ public final class MessageRoutes {
                 if (partition == null) {
                     throw new RefusedException(
                             Reason.NOT_READY,
-                            "partition %s-%d is not served now".formatted(topic.name(), i));
+                            "partition %s-%d is currently unavailable".formatted(topic.name(), i));
                 }
                 partitions.add(partition);
             }
@@ -144,7 +147,9 @@ public final class MessageRoutes {
         return positions.isEmpty() ? MessageBrowser.at(query.partitions(), time(from)) : positions;
     }
 
-    /** Partitions that are not named were added since: they are read from their start. */
+    /**
+     * Parses a cursor. Partitions that it omits were added later, and are read from their start.
+     */
     private static SortedMap<Integer, Long> parsed(Query query, String from) {
         SortedMap<Integer, Long> positions = new TreeMap<>();
         query.partitions().forEach(it -> positions.put(it.index(), 0L));
@@ -155,7 +160,8 @@ public final class MessageRoutes {
                         Integer.parseInt(pair.substring(0, colon)),
                         Long.parseLong(pair.substring(colon + 1)));
             } catch (NumberFormatException tooLarge) {
-                throw AdminCall.invalid("'from': '" + pair + "' is no partition and offset");
+                throw AdminCall.invalid(
+                        "'from': '" + pair + "' is not a valid partition and offset");
             }
         }
         return positions;
@@ -171,7 +177,7 @@ public final class MessageRoutes {
                     "'from': '"
                             + from
                             + "' is neither start, end, an offset, a time such as"
-                            + " 2026-12-19T18:00:00Z, nor the 'next' of an answer");
+                            + " 2026-12-19T18:00:00Z, nor the 'next' of a previous response");
         }
     }
 
@@ -181,7 +187,7 @@ public final class MessageRoutes {
                 .collect(Collectors.joining(","));
     }
 
-    /** A message, with its value cut to {@code valueBytes}. */
+    /** Returns the JSON fields of a message, with its value truncated to {@code valueBytes}. */
     static Map<String, Object> row(Topic topic, BrowsedMessage message, int valueBytes) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("topic", topic.name());

@@ -22,11 +22,11 @@ import java.util.Arrays;
 import java.util.function.Predicate;
 
 /**
- * Which messages someone means who names a topic, a topic and a key, or an MQTT topic or filter
- * below a topic.
+ * The messages that a request selects: by topic, by topic and key, or by an MQTT topic or filter
+ * within one topic.
  */
 record MessageSelection(Topic topic, Predicate<Match> wanted) {
-    /** Of the messages that the caller may read, as a subscriber would be given them. */
+    /** Creates a selection of only those messages that the caller could receive as a subscriber. */
     static MessageSelection of(Topics topics, AdminCall call, String name, byte @Nullable [] key) {
         if (name.isEmpty()) {
             throw AdminCall.invalid("'topic' is missing");
@@ -43,7 +43,10 @@ record MessageSelection(Topic topic, Predicate<Match> wanted) {
                                         Operation.READ, ResourceType.TOPIC, match.address()));
     }
 
-    /** Those of them that have these bytes in key, value or headers; all for none. */
+    /**
+     * Narrows the selection to messages whose key, value or headers contain the bytes. An empty
+     * array matches all.
+     */
     MessageSelection containing(byte[] bytes) {
         return bytes.length == 0
                 ? this
@@ -70,7 +73,9 @@ record MessageSelection(Topic topic, Predicate<Match> wanted) {
         String first = slash < 0 ? name : name.substring(0, slash);
         if (first.equals("#") || first.equals("+")) {
             throw AdminCall.invalid(
-                    "'" + name + "': name one topic; wildcards stand behind it, as in factory/#");
+                    "'"
+                            + name
+                            + "': name one topic; wildcards may only follow it, as in factory/#");
         }
         String fault = AddressFilter.fault(name);
         if (fault != null) {
@@ -79,7 +84,10 @@ record MessageSelection(Topic topic, Predicate<Match> wanted) {
         AddressMapping.Kind kind = AddressMapping.kind(first);
         if (kind == AddressMapping.Kind.LIVE_ONLY) {
             throw AdminCall.invalid(
-                    "nothing of '" + name + "' is kept: topics that begin with $ are only live");
+                    "cannot read '"
+                            + name
+                            + "': messages of topics that begin with $ are only delivered live, not"
+                            + " stored");
         }
         Topic topic = topics.find(tenant, first);
         if (topic == null && (slash >= 0 || kind == AddressMapping.Kind.CATCH_ALL)) {

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 
-/** {@code /openapi.json}: read from {@code openapi.yaml} for each request, and not kept. */
+/** {@code /openapi.json}: parses {@code openapi.yaml} for each request, without caching it. */
 final class OpenApiDocument {
     private OpenApiDocument() {}
 

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * A part of a long list: the first items by key behind where the last part ended. Holds no more
- * than these, however many it is offered.
+ * One page of a long list: the first items, by key, after the end of the previous page. Retains
+ * only these items, however many are offered.
  */
 final class Page<T> {
     private static final int DEFAULT = 1_000;
@@ -31,35 +31,41 @@ final class Page<T> {
         this.search = query.text("search").toLowerCase(Locale.ROOT);
     }
 
-    /** As {@code ?limit=}, {@code ?after=} and {@code ?search=} ask, and no other parameter. */
+    /**
+     * Creates a page from {@code ?limit=}, {@code ?after=} and {@code ?search=}, and refuses other
+     * parameters.
+     */
     static <T> Page<T> of(AdminCall call) {
         return of(call.query("limit", "after", "search"));
     }
 
-    /** The same of a query that has others, too. */
+    /** Creates a page from a query that may have other parameters too. */
     static <T> Page<T> of(AdminCall.Query query) {
         return new Page<>(query, DEFAULT);
     }
 
-    /** The same; without {@code ?limit=} the whole list. */
+    /** Creates a page that holds the whole list unless the query has {@code ?limit=}. */
     static <T> Page<T> orAll(AdminCall.Query query) {
         return new Page<>(query, Integer.MAX_VALUE);
     }
 
-    /** Whether it has what is searched for, in whichever case. */
+    /** Returns true if the text contains the search term, ignoring case. */
     boolean matches(String text) {
         return search.isEmpty() || text.toLowerCase(Locale.ROOT).contains(search);
     }
 
-    /** Whether an item of that key would be taken: asked first, it spares asking the rules. */
+    /**
+     * Returns true if an item with this key would be added. Call it first to avoid needless access
+     * checks.
+     */
     boolean wants(String key) {
         return key.compareTo(after) > 0 && (!more || key.compareTo(items.lastKey()) < 0);
     }
 
     /**
-     * Takes the item if it belongs here.
+     * Adds the item if it belongs on this page.
      *
-     * @param key unique, never empty
+     * @param key unique and not empty
      */
     void offer(String key, T item) {
         if (!wants(key)) {
@@ -73,9 +79,9 @@ final class Page<T> {
     }
 
     /**
-     * The answer.
+     * Returns the response body.
      *
-     * @param row makes JSON of an item; null if it is gone meanwhile
+     * @param row converts an item to JSON, or returns null if the item no longer exists
      */
     Map<String, Object> answer(String name, Function<T, @Nullable Object> row) {
         Map<String, Object> answer = new LinkedHashMap<>();

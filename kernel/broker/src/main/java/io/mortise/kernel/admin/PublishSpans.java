@@ -23,13 +23,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Puts what a request publishes into the request's trace. */
+/** Adds the messages that a request publishes to the request's trace. */
 record PublishSpans(Tracing tracing) {
     /**
-     * Publishes one message, with a span.
+     * Publishes one message within a span.
      *
-     * @param own its headers; without a {@code traceparent} it gets the context of the request
-     * @param publish does it, with the headers that it is to have
+     * @param own the message's headers; if they have no {@code traceparent}, the request's trace
+     *     context is added
+     * @param publish publishes the message with the final headers
      */
     <T> CompletionStage<T> around(
             AdminCall call,

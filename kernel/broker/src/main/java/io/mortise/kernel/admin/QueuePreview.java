@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One look at the first messages of a queue, which takes none of them. It is for who may consume
- * from the queue, or may read those messages in their topics anyway. Blocks.
+ * Reads the first messages of a queue without consuming them. The caller must be allowed to consume
+ * from the queue, or to read those messages in their topics. Blocks.
  */
 final class QueuePreview {
     private static final int DEFAULT_MESSAGES = 100;
@@ -75,7 +75,7 @@ final class QueuePreview {
 
     private Map<String, Object> row(Topic topic, BrowsedMessage message, StoredMessage stored) {
         if (queue.isShared()) {
-            // As for its subscribers, only the rules about topics count.
+            // Only the topic rules apply, as they do for the subscribers.
             call.require(Operation.READ, ResourceType.TOPIC, message.address());
         } else if (!call.allows(Operation.READ, ResourceType.TOPIC, message.address())) {
             call.require(Operation.READ, ResourceType.QUEUE, queue.description().name());

@@ -18,13 +18,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** {@code /queues}: what waits in each and for whom; replaying and purging it. */
+/**
+ * {@code /queues}: lists queues with their messages and consumers, replays dead letters, and purges
+ * queues.
+ */
 public final class QueueRoutes {
     private final QueueRegistry queues;
     private final MessageBrowser browser;
     private final RunningProtocols protocols;
 
-    /** Two replays of one queue at once would each send every letter. */
+    /**
+     * The queues being replayed. Two concurrent replays of a queue would send every message twice.
+     */
     private final Set<Queue> replaying = ConcurrentHashMap.newKeySet();
 
     private QueueRoutes(QueueRegistry queues, MessageBrowser browser, RunningProtocols protocols) {
@@ -75,7 +80,7 @@ public final class QueueRoutes {
         }
         long limit = call.optionalBody("limit").number("limit", Long.MAX_VALUE);
         if (limit < 1) {
-            throw AdminCall.invalid("'limit' is 1 or more; without it, all are replayed");
+            throw AdminCall.invalid("'limit' must be 1 or more; omit it to replay all messages");
         }
         if (!replaying.add(source.queue())) {
             throw new RefusedException(
@@ -89,7 +94,10 @@ public final class QueueRoutes {
         }
     }
 
-    /** Needs the right to read, as in AMQP: a consumer could take them all as well. */
+    /**
+     * Purges a queue. Requires only the right to read, as in AMQP, because a consumer could remove
+     * all messages too.
+     */
     private Object purge(AdminCall call) {
         AdministeredQueue found = queue(call, Operation.READ);
         if (found.isShared()) {

@@ -19,7 +19,7 @@ import java.util.PriorityQueue;
 
 /** Lists a queue's waiting messages in the order in which consumers would get them. Blocks. */
 final class QueueScan {
-    /** The keys that are read ahead in all lines together. */
+    /** The maximum number of merge keys that are read ahead, across all lines of the queue. */
     private static final int MAX_BUFFERED = 512;
 
     private record Position(Line line, Run run, long offset, long key, boolean isLastRead) {}

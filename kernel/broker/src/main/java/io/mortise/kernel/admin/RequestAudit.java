@@ -28,7 +28,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Puts administrative requests into the audit log, and answers {@code /audit}. Blocks. */
+/** Writes administrative requests to the audit log, and serves {@code /audit}. Blocks. */
 public final class RequestAudit {
     private static final String MESSAGES = "/api/v1/messages";
     private static final String PLUGINS = "/api/v1/plugins";
@@ -52,7 +52,7 @@ public final class RequestAudit {
         this.log = new AuditLog(files, clock);
     }
 
-    /** Where others record what they change. */
+    /** Returns the audit log, so that other components can record their changes. */
     AuditLog log() {
         return log;
     }
@@ -62,7 +62,7 @@ public final class RequestAudit {
         router.route("GET", "/audit", right, this::read);
     }
 
-    /** Records a request that changed something, may have, or was not allowed to. */
+    /** Records a request that changed something, may have changed something, or was denied. */
     void record(Caller caller, Request request, Response response) {
         int status = response.status();
         boolean done = status < 400;
@@ -89,7 +89,10 @@ public final class RequestAudit {
         }
     }
 
-    /** Only a reset heeds {@code preview}: other routes may pass over their body, and go ahead. */
+    /**
+     * Returns true for a read-only request. Only a group reset honours {@code preview}; other
+     * routes may ignore their body and make the change.
+     */
     private static boolean changesNothing(Request request) {
         if (!request.method().equals("POST")) {
             return request.method().equals("GET");
@@ -99,7 +102,10 @@ public final class RequestAudit {
                 || (reset != null && reset.path("preview").booleanValue());
     }
 
-    /** A body that was refused may have a secret under any name: only its {@code name} is kept. */
+    /**
+     * Returns the details to record, without secrets. Of a refused body only {@code name} is kept,
+     * because any other member could hold a secret.
+     */
     private static @Nullable JsonNode details(Request request, Response response, boolean done) {
         if (request.path().equals(MESSAGES)) {
             return done ? topics(object(response.body())) : null;
@@ -116,7 +122,7 @@ public final class RequestAudit {
             return body.retain("name");
         }
         SECRETS.stream().filter(body::has).forEach(name -> body.put(name, HIDDEN));
-        // Any setting of a connector may hold a secret, as a URL does.
+        // Any connector setting may contain a secret, for example in a URL.
         if (body.get("settings") instanceof ObjectNode settings) {
             List.copyOf(settings.properties()).stream()
                     .filter(it -> !it.getValue().isNull())

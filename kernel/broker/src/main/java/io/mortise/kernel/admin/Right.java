@@ -8,27 +8,27 @@ import io.mortise.spi.security.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a route needs. It is judged before the handler runs, and every route has to name one, so
- * that none is open by oversight.
+ * The permission that a route requires. It is checked before the handler runs. Every route must
+ * declare one, so that no route is left unprotected by mistake.
  *
- * @param operation null if the handler judges
- * @param name of the resource; null: what {@code {name}} stands for in the path
+ * @param operation null if the handler checks access itself
+ * @param name the resource name, or null to use the path variable {@code {name}}
  */
 public record Right(@Nullable Operation operation, ResourceType type, @Nullable String name) {
-    /** The handler judges each thing that the request concerns, if it concerns any. */
+    /** Leaves it to the handler to check access to each resource that the request involves. */
     static final Right JUDGED_BY_HANDLER = new Right(null, ResourceType.CLUSTER, null);
 
-    /** To do this to what the path names. */
+    /** Requires the operation on the resource in the path. */
     static Right to(Operation operation, ResourceType type) {
         return new Right(operation, type, null);
     }
 
-    /** To do this to the broker as a whole. */
+    /** Requires the operation on the broker as a whole. */
     static Right toBroker(Operation operation) {
         return new Right(operation, ResourceType.CLUSTER, CallerRights.BROKER);
     }
 
-    /** To close clients and delete their sessions. */
+    /** Requires the permission to close clients and delete their sessions. */
     static Right toEndClients() {
         return new Right(Operation.DELETE, ResourceType.CLUSTER, "clients");
     }

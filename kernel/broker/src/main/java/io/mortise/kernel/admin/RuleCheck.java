@@ -15,7 +15,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** {@code /rules/check}: may this user do that, and which rules say so? */
+/**
+ * {@code /rules/check}: reports whether a user may perform an operation, and which rules decide it.
+ */
 record RuleCheck(AccessRules rules, BrokerSecurity security) implements AdminHandler {
     @Override
     public Object handle(AdminCall call) {

@@ -19,7 +19,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 
-/** The protocols that run now, for what they can do beyond {@link Protocol}. Any thread. */
+/**
+ * The running protocol plugins, for looking up the optional interfaces that they implement besides
+ * {@link Protocol}. Thread-safe.
+ */
 public final class RunningProtocols {
     private static final String PREFIX = "protocol-";
 
@@ -27,14 +30,14 @@ public final class RunningProtocols {
 
     private final List<Run> running = new CopyOnWriteArrayList<>();
 
-    /** Knows a protocol until the registration is closed. */
+    /** Adds a protocol until the registration is closed. */
     public Registration add(String pluginId, Protocol protocol) {
         var run = new Run(name(pluginId), protocol);
         running.add(run);
         return () -> running.remove(run);
     }
 
-    /** What answers call the protocol of a plugin. */
+    /** Returns the protocol name that responses use for a plugin. */
     static String name(String pluginId) {
         return pluginId.startsWith(PREFIX) ? pluginId.substring(PREFIX.length()) : pluginId;
     }
@@ -72,7 +75,10 @@ public final class RunningProtocols {
         return null;
     }
 
-    /** Those that have an ability, by name; during an upgrade the newer of two runs. */
+    /**
+     * Returns the protocols that implement an interface, by name. During an upgrade, returns the
+     * newer instance.
+     */
     public <T> Map<String, T> with(Class<T> ability) {
         Map<String, T> able = new TreeMap<>();
         for (Run run : running) {

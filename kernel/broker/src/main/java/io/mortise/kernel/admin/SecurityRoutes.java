@@ -32,7 +32,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** {@code /users} and {@code /rules}. Credentials go in and never come out. */
+/** {@code /users} and {@code /rules}. Stored credentials are never returned. */
 public final class SecurityRoutes {
     private static final String SIGNING_SECRET = "signingSecret";
     private static final String GENERATE_SIGNING_SECRET = "generateSigningSecret";
@@ -104,7 +104,10 @@ public final class SecurityRoutes {
         return row;
     }
 
-    /** The answer says whether that ended the time in which everybody may do everything. */
+    /**
+     * Creates or changes a user. {@code first} in the response is true if the broker had no user
+     * and no rule before, and so allowed everything.
+     */
     private Object putUser(AdminCall call) {
         AdminCall.Body body =
                 call.body(
@@ -157,10 +160,14 @@ public final class SecurityRoutes {
         return answer;
     }
 
-    /** The role that is asked for, if the caller may give it and the user can have it. */
+    /**
+     * Returns the requested role or null. Refuses if the caller may not assign it, or the user
+     * cannot have it.
+     */
     private static @Nullable Role role(AdminCall call, AdminCall.Body body, String name) {
         if (body.mentions("role")) {
-            call.require(Operation.ALTER, ResourceType.USER, name); // as for any rule
+            call.require(
+                    Operation.ALTER, ResourceType.USER, name); // The same right as for any rule.
         }
         if (!body.has("role")) {
             return null;
@@ -180,8 +187,7 @@ public final class SecurityRoutes {
         boolean generate = body.flag("generate");
         if ((credential == null ? 0 : 1) + (password == null ? 0 : 1) + (generate ? 1 : 0) != 1) {
             throw AdminCall.invalid(
-                    "give a 'password' or a 'credential', or have a secret made with 'generate':"
-                            + " true, and no two of them");
+                    "give exactly one of 'password', 'credential' and 'generate': true");
         }
         if (credential != null) {
             return credential;
@@ -194,7 +200,7 @@ public final class SecurityRoutes {
         return kept(security.encode(String.valueOf(password).getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** The one that is given or made; null to take it away. */
+    /** Returns the given or generated signing secret, or null to remove it. */
     private @Nullable String signingSecret(AdminCall.Body body, Map<String, Object> answer) {
         if (!body.flag(GENERATE_SIGNING_SECRET)) {
             try {
@@ -205,7 +211,7 @@ public final class SecurityRoutes {
                 throw AdminCall.invalid(String.valueOf(e.getMessage()));
             }
         } else if (body.mentions(SIGNING_SECRET)) {
-            throw AdminCall.invalid("give a 'signingSecret' or have one made, not both");
+            throw AdminCall.invalid("give 'signingSecret' or 'generateSigningSecret', not both");
         }
         String made = kept(security.generate()).secret();
         answer.put(SIGNING_SECRET, made);
@@ -216,7 +222,8 @@ public final class SecurityRoutes {
         if (made == null) {
             throw new RefusedException(
                     Reason.NOT_READY,
-                    "no authenticator that keeps passwords is started (auth-builtin does)");
+                    "no authenticator that stores passwords is running; start one, such as"
+                            + " auth-builtin");
         }
         return made;
     }
@@ -239,12 +246,18 @@ public final class SecurityRoutes {
                         .toList());
     }
 
-    /** Who gives rights to a user, or takes them, alters that user. */
+    /**
+     * Returns the user of a rule. Adding or removing the rule requires the right to alter that
+     * user.
+     */
     private static String user(AccessRule rule) {
         return rule.principal().substring(AccessRule.USER.length());
     }
 
-    /** The answer says whether that ended the time in which everybody may do everything. */
+    /**
+     * Adds rules. {@code first} in the response is true if the broker had no user and no rule
+     * before, and so allowed everything.
+     */
     private Object addRule(AdminCall call) {
         List<AccessRule> added = rules(call);
         for (AccessRule rule : added) {
@@ -262,7 +275,10 @@ public final class SecurityRoutes {
         return withWarning(answer, warnings.rulesAdded(added));
     }
 
-    /** One, or for the resource {@code all} one for each kind that clients use. */
+    /**
+     * Parses one rule, or for the resource {@code all} one rule for each resource type that clients
+     * use.
+     */
     private static List<AccessRule> rules(AdminCall call) {
         AdminCall.Body body =
                 call.body(

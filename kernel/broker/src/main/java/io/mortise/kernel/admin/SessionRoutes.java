@@ -23,7 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** {@code /sessions}: sessions that outlive their connections, and what waits for them. */
+/** {@code /sessions}: persistent sessions and their pending messages. */
 public final class SessionRoutes {
     private static final long FOR_EVER = 0xFFFF_FFFFL;
     private static final int MOST_IN_FLIGHT_SHOWN = 1_000;
@@ -67,7 +67,8 @@ public final class SessionRoutes {
         SessionState state = sessions.find(call.tenant(), id);
         if (state == null) {
             throw new RefusedException(
-                    Reason.UNKNOWN_RESOURCE, "there is no kept session of client '" + id + "'");
+                    Reason.UNKNOWN_RESOURCE,
+                    "there is no persistent session of client '" + id + "'");
         }
         return state;
     }
@@ -92,7 +93,7 @@ public final class SessionRoutes {
         return null;
     }
 
-    /** Its value is for those who may read where it is to be published. */
+    /** Describes a Will. Includes its payload only if the caller may read the Will's topic. */
     static @Nullable Object will(AdminCall call, @Nullable Will will) {
         if (will == null) {
             return null;

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * {@code /storage}: the engines, their directories, and whether what they keep is as it was
- * written.
+ * {@code /storage}: lists the storage engines and log directories, and checks the integrity of
+ * stored data.
  */
 public final class StorageRoutes {
     private final LogHost logs;

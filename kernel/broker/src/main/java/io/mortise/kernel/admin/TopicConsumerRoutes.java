@@ -35,11 +35,11 @@ public final class TopicConsumerRoutes {
     private final RunningProtocols protocols;
 
     /**
-     * One row of the answer.
+     * One row of the response.
      *
-     * @param id of a client's connection
-     * @param consumers connected members of a group, or consumers of a queue
-     * @param backlog messages of the topic that it has not finished; null if unknown
+     * @param id the id of a client's connection
+     * @param consumers the connected members of a group, or the consumers of a queue
+     * @param backlog the topic's messages that the reader has not finished, or null if unknown
      */
     private record Reader(
             String kind,

@@ -76,9 +76,9 @@ public final class TopicDependents {
     }
 
     /**
-     * Deletes a topic whoever needs it, and logs what was lost. Blocks.
+     * Deletes a topic even if it has dependents, and logs what was lost. Blocks.
      *
-     * @return the warning that was logged, or null if nothing needed the topic
+     * @return the warning that was logged, or null if the topic had no dependents
      */
     public @Nullable String forceDelete(Topics topics, Topic topic) {
         String dependents =

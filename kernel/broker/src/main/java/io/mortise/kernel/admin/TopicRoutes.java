@@ -42,7 +42,7 @@ public final class TopicRoutes {
     /**
      * Adds the routes.
      *
-     * @param forceDelete deletes a topic whoever needs it, and returns a warning or null
+     * @param forceDelete deletes a topic even if it has dependents, and returns a warning or null
      */
     public static void add(
             AdminRouter router,
@@ -163,7 +163,10 @@ public final class TopicRoutes {
         return row;
     }
 
-    /** Of the partitions that are served; no record is read. */
+    /**
+     * Adds the message count, size and last timestamp of the available partitions. Reads no
+     * records.
+     */
     private static void putContents(Map<String, Object> row, Topic topic) {
         long messages = 0;
         long bytes = 0;
@@ -182,7 +185,7 @@ public final class TopicRoutes {
         row.put("lastTimestamp", newest < 0 ? null : newest);
     }
 
-    /** What the clients of each protocol call it. */
+    /** Returns the names under which the clients of each protocol address the topic. */
     private Map<String, Object> names(Topic topic) {
         Map<String, Object> all = new LinkedHashMap<>();
         protocols

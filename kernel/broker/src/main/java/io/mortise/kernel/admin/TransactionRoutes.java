@@ -46,7 +46,7 @@ public final class TransactionRoutes {
     }
 
     private static long hiddenIn(Partition partition) {
-        long highWatermark = partition.highWatermark(); // First, because both may advance.
+        long highWatermark = partition.highWatermark(); // Read first: both may advance.
         return Math.max(0, highWatermark - partition.lastStableOffset());
     }
 

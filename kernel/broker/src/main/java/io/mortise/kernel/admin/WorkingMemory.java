@@ -10,14 +10,16 @@ import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 
 /**
- * Makes requests take turns that need much heap while they run: those that parse a large body, and
- * those that read messages. Each of the two kinds has a quarter of the heap. Any thread.
+ * Limits how many memory-intensive requests run at once. Requests that parse a large body and
+ * requests that read messages each share a quarter of the heap. Thread-safe.
  */
 final class WorkingMemory {
     private static final Pattern MESSAGE_READS =
             Pattern.compile("/api/v1/(messages|queues/[^/]+/messages|(retained|delayed)/[^/]+)");
 
-    /** The messages of the largest response as bytes, as text and as JSON. */
+    /**
+     * The heap needed to hold the messages of the largest response as bytes, as text and as JSON.
+     */
     private static final int READ_MEGABYTES = 96;
 
     /** A body of small values takes a megabyte of heap for this many of its bytes. */

@@ -1,9 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The resources below {@code /api/v1}, one set for the control socket, the command line and HTTP.
- * Bodies are JSON; a refusal is {@code {"reason": ..., "message": ...}}. {@code openapi.yaml}
- * beside the classes describes every route ({@code OpenApiTest}).
+ * The resources below {@code /api/v1}, which the control socket, the command line and HTTP share.
+ * Bodies are JSON; a refusal is {@code {"reason": ..., "message": ...}}. The resource {@code
+ * openapi.yaml} in this package describes every route ({@code OpenApiTest}).
  *
  * <p>Imports {@code audit}, {@code backup}, {@code config}, {@code connector}, {@code delivery},
  * {@code directory}, {@code held}, {@code listener}, {@code metadata}, {@code metrics}, {@code
@@ -11,9 +11,9 @@
  * {@code topic}.
  *
  * <ul>
- *   <li>A user may do what the rules allow, and nothing else ({@code AdminAccessTest}).
- *   <li>A malformed request is refused, and a failure inside is answered, not passed on ({@code
- *       AdminRouterTest}).
+ *   <li>A user may do only what the rules allow ({@code AdminAccessTest}).
+ *   <li>A malformed request is refused, and an internal failure becomes an error response instead
+ *       of propagating ({@code AdminRouterTest}).
  * </ul>
  */
 @NullMarked

@@ -23,8 +23,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Numbered events as lines of JSON, in files that are named by the first number in them. The oldest
- * file goes when there are too many. Nothing is read before the first use. Any thread; blocks.
+ * Stores numbered audit events as JSON lines, in files named after their first event id. The oldest
+ * file is deleted when there are too many. The files are not read before the first use.
+ * Thread-safe; blocks.
  */
 public final class AuditFiles {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFiles.class);
@@ -32,7 +33,7 @@ public final class AuditFiles {
     private static final int FILE_BYTES = 256 << 10;
     private static final int MOST_FILES = 256;
 
-    /** One request reads no more than these, and says where to go on. */
+    /** The maximum number of files that one query reads. Its result says where to continue. */
     private static final int FILES_AT_ONCE = 8;
 
     private final FileLayer files;
@@ -41,20 +42,22 @@ public final class AuditFiles {
     private final int mostFiles;
     private final TreeSet<Long> firstIds = new TreeSet<>();
 
-    /** -1 until the files were read, and again after a failed write. */
+    /**
+     * The id of the last event; -1 until the files have been read, and again after a failed write.
+     */
     private long lastId = -1;
 
-    /** Of the newest file. */
+    /** The size of the newest file in bytes. */
     private long size;
 
-    /** Whether the newest file ends within a line. */
+    /** True if the newest file ends with an incomplete line. */
     private boolean torn;
 
     /**
-     * Some events, the newest first.
+     * A page of events, newest first.
      *
-     * @param older there may be more below this id; null if there are none
-     * @param newest the id up to which all events were looked at
+     * @param older the id below which there may be more events, or null if there are none
+     * @param newest the id up to which all events have been examined
      */
     public record Events(List<JsonNode> events, @Nullable Long older, long newest) {}
 
@@ -72,11 +75,11 @@ public final class AuditFiles {
         this.mostFiles = mostFiles;
     }
 
-    /** Gives the event its {@code id} and returns when it is forced to the disk. */
+    /** Assigns the event's {@code id}, appends it, and returns when it has been forced to disk. */
     synchronized void append(ObjectNode event) throws IOException {
         load();
         long id = lastId + 1;
-        lastId = -1; // what a failed write left is not known
+        lastId = -1; // If the write fails, the file must be read again.
         if (firstIds.isEmpty() || (size >= fileBytes && id > firstIds.last())) {
             begin(id);
         }
@@ -98,7 +101,7 @@ public final class AuditFiles {
         lastId = id;
     }
 
-    /** The newest events below an id. */
+    /** Returns the newest matching events below an id. */
     public synchronized Events before(long id, int limit, Predicate<JsonNode> wanted)
             throws IOException {
         load();
@@ -122,7 +125,7 @@ public final class AuditFiles {
         return new Events(found, null, lastId);
     }
 
-    /** The oldest events above an id. */
+    /** Returns the oldest matching events above an id. */
     public synchronized Events after(long id, int limit, Predicate<JsonNode> wanted)
             throws IOException {
         load();
@@ -162,7 +165,7 @@ public final class AuditFiles {
             lastId = 0;
             return;
         }
-        files.forceDirectory(DIRECTORY); // a crash or a failure may have come before that
+        files.forceDirectory(DIRECTORY); // A crash or failure may have prevented this.
         byte[] newest = content(firstIds.last());
         List<JsonNode> events = events(newest);
         size = newest.length;
@@ -180,7 +183,7 @@ public final class AuditFiles {
         torn = false;
     }
 
-    /** Empty if an operator has taken the file away. */
+    /** Returns the contents of a file, which are empty if an operator has removed it. */
     private byte[] content(long firstId) throws IOException {
         if (!files.exists(path(firstId))) {
             return new byte[0];
@@ -203,7 +206,7 @@ public final class AuditFiles {
                         events.add(event);
                     }
                 } catch (IOException damaged) {
-                    LOG.debug("A line of the audit log is passed over", damaged);
+                    LOG.debug("Skipping a damaged line of the audit log", damaged);
                 }
                 start = end + 1;
             }

@@ -24,11 +24,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Records what people and their programs change. What can come in floods is recorded a few times a
- * minute, so that it cannot push the changes out of the files. Any thread; blocks.
+ * Records administrative changes. Events that can occur at a high rate are recorded only a few
+ * times a minute, so that they cannot push the changes out of the files. Thread-safe; blocks.
  */
 public final class AuditLog {
-    /** What events call the bearer of the admin token, the command line and a login link. */
+    /** The user name recorded for the admin token, the command line and login links. */
     public static final String OWNER = "(owner)";
 
     static final int MOST_REPEATING_A_MINUTE = 20;
@@ -38,14 +38,14 @@ public final class AuditLog {
     private static final int MOST_DETAILS = 4_096;
 
     /**
-     * What happened.
+     * An audited action.
      *
-     * @param address of the peer
-     * @param protocol by which it was asked for
-     * @param method of HTTP, or the request as the protocol calls it
-     * @param path what it was done to
-     * @param details free of secrets and payloads
-     * @param status as HTTP's
+     * @param address the peer's address
+     * @param protocol the protocol of the request
+     * @param method the HTTP method, or the protocol's name for the request
+     * @param path the affected resource
+     * @param details must not contain secrets or payloads
+     * @param status an HTTP status code
      */
     public record Event(
             Principal principal,
@@ -70,9 +70,9 @@ public final class AuditLog {
     }
 
     /**
-     * This log for plugins.
+     * Returns an asynchronous view of this log for plugins.
      *
-     * @param aside runs what may block
+     * @param aside runs the blocking writes
      */
     public Audit forPlugins(Executor aside) {
         return change -> CompletableFuture.runAsync(() -> record(event(change)), aside);
@@ -92,19 +92,21 @@ public final class AuditLog {
                 change.allowed() ? 200 : 403);
     }
 
-    /** What events call a principal. */
+    /** Returns the user name that is recorded for a principal. */
     public static String name(Principal principal) {
         return principal.isBroker() ? OWNER : principal.name();
     }
 
-    /** Records a change, or a refusal unless the same was recorded within the minute. */
+    /** Records a change or a refusal. Identical refusals are recorded once a minute. */
     public void record(Event event) {
         if (event.status() < 400 || isNew(refusals, event)) {
             write(event);
         }
     }
 
-    /** The same for what is done all day, such as publishing: once a minute. */
+    /**
+     * Records a frequent action, such as publishing. Identical events are recorded once a minute.
+     */
     public void recordRoutine(Event event) {
         if (isNew(event.status() < 400 ? routines : refusals, event)) {
             write(event);
@@ -121,7 +123,10 @@ public final class AuditLog {
         return seen.size() < MOST_REPEATING_A_MINUTE && seen.add(event.toString());
     }
 
-    /** The change is made, so a full disk cannot refuse it: the event goes to the log instead. */
+    /**
+     * Appends an event. If that fails, for example on a full disk, the event goes to the broker's
+     * log instead, because the change has already been made.
+     */
     private void write(Event event) {
         ObjectNode line = JsonNodeFactory.instance.objectNode();
         line.put("time", clock.wallMillis());

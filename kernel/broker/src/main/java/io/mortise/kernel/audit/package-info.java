@@ -1,14 +1,14 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who changed what, and when: files of JSON lines below {@code data/audit/}.
+ * The audit log, which records who changed what and when, as JSON lines below {@code data/audit/}.
  *
  * <p>Imports no other package of the kernel.
  *
  * <ul>
- *   <li>An event that was recorded survives a power loss, and a torn one hides no other ({@code
- *       AuditFilesTest}).
- *   <li>Every change has a name, and no secret is recorded ({@code AuditTest}).
+ *   <li>A recorded event survives a power loss, and a partly written event does not hide others
+ *       ({@code AuditFilesTest}).
+ *   <li>Every change is attributed to a user, and no secret is recorded ({@code AuditTest}).
  * </ul>
  */
 @NullMarked

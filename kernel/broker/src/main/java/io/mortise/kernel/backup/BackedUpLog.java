@@ -10,14 +10,15 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * A log in a backup.
+ * Describes a log in a backup.
  *
- * @param topic its name
- * @param engine that keeps it
- * @param leaderEpoch under which it was led then
+ * @param topic the topic's name
+ * @param engine the storage engine of the log
+ * @param leaderEpoch the leader epoch at the time of the backup
  * @param extentBytes the topic's {@code segment.bytes}
- * @param startOffset first offset
- * @param endOffset the high watermark then: one past the last offset that is copied
+ * @param startOffset the first offset
+ * @param endOffset the high watermark at the time of the backup, which is one past the last copied
+ *     offset
  */
 public record BackedUpLog(
         LogId id,
@@ -60,7 +61,7 @@ public record BackedUpLog(
                 source.getLong());
     }
 
-    /** For people. */
+    /** Returns the log's name for use in messages. */
     public String name() {
         return "topic '" + topic + "' partition " + id.partition();
     }

@@ -5,10 +5,10 @@ package io.mortise.kernel.backup;
 import java.nio.ByteBuffer;
 
 /**
- * Whose data a backup holds.
+ * Identifies the origin of a backup.
  *
- * @param createdMillis when it was begun
- * @param version of Mortise that made it
+ * @param createdMillis when the backup was started
+ * @param version the Mortise version that created it
  */
 public record BackupAbout(long createdMillis, int nodeId, String clusterId, String version) {
     ByteBuffer encode() {

@@ -4,7 +4,9 @@ package io.mortise.kernel.backup;
 
 import java.io.IOException;
 
-/** A backup that cannot be read. Names file, byte and what lies there. */
+/**
+ * Thrown if a backup cannot be read. The message names the file, the byte position and the problem.
+ */
 public final class BackupException extends IOException {
     private static final long serialVersionUID = 1L;
 

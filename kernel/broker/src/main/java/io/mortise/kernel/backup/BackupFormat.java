@@ -7,17 +7,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * The layout of a backup, big endian; texts are a length of 2 bytes and UTF-8.
+ * The layout of a backup, big endian; a string is a 2-byte length followed by UTF-8.
  *
  * <pre>
  * header   magic 8 | version 4 | CRC-32C of these 4
  * frame    kind 1 | length 4 | CRC-32C of number, kind, length and payload 4 | payload
  * </pre>
  *
- * Frames are numbered from 0, so that none can be missing or elsewhere. First {@link #ABOUT}; then
- * logs, each {@link #LOG}, any {@link #BATCHES}, {@link #LOG_END}; then files, each {@link #FILE},
- * any {@link #BYTES}, {@link #FILE_END}; then {@link #METADATA}, as often as there are chunks; last
- * {@link #END}, behind which there is nothing.
+ * Frames are numbered from 0, so that a missing or misplaced frame is detected. First {@link
+ * #ABOUT}; then logs, each {@link #LOG}, any {@link #BATCHES}, {@link #LOG_END}; then files, each
+ * {@link #FILE}, any {@link #BYTES}, {@link #FILE_END}; then {@link #METADATA}, as often as there
+ * are chunks; last {@link #END}, which ends the file.
  */
 final class BackupFormat {
     /** "MRTSBKUP". */
@@ -27,7 +27,7 @@ final class BackupFormat {
     static final int HEADER_BYTES = 16;
     static final int FRAME_HEADER_BYTES = 9;
 
-    /** At ms 8, node id 4, cluster id, version of Mortise. */
+    /** Creation time in ms 8, node id 4, cluster id, Mortise version. */
     static final byte ABOUT = 1;
 
     /**
@@ -36,25 +36,25 @@ final class BackupFormat {
      */
     static final byte LOG = 2;
 
-    /** Whole record batches v2, back to back, as they lie in the log. */
+    /** Complete record batches v2, back to back, exactly as stored in the log. */
     static final byte BATCHES = 3;
 
-    /** Batches 8, bytes 8, CRC-32C of all of them 4. */
+    /** Batch count 8, byte count 8, CRC-32C of the log's batches 4. */
     static final byte LOG_END = 4;
 
-    /** Name below {@code data/plugins}. */
+    /** The file name below {@code data/plugins}. */
     static final byte FILE = 5;
 
     /** Bytes of the file. */
     static final byte BYTES = 6;
 
-    /** Bytes 8, CRC-32C of all of them 4. */
+    /** Byte count 8, CRC-32C of the file 4. */
     static final byte FILE_END = 7;
 
     /** A chunk of the metadata's snapshot. */
     static final byte METADATA = 8;
 
-    /** Logs 4, batches 8, bytes of batches 8. */
+    /** Log count 4, batch count 8, total bytes of the batches 8. */
     static final byte END = 9;
 
     private BackupFormat() {}

@@ -30,17 +30,19 @@ import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
 /**
- * Makes one backup while everything goes on.
+ * Creates one backup while the broker keeps serving.
  *
- * <p>What refers to something must not be ahead of it. So the internal logs (positions of sessions,
- * offsets of groups) are copied first; the ends of all other logs are taken after that, so they lie
- * at or past every offset that is referred to; then plugins' bundles; the metadata last, so that it
- * knows every topic, producer id and user that a log mentions. A topic that came meanwhile is taken
- * out of it again. Compaction waits meanwhile: what it would remove may be the last value in the
- * copy. So does the rescue of stragglers: queues would look for them at their old places. A log
- * whose start moves past what is being read of it is copied again.
+ * <p>A reference must not point beyond the data in the backup. Therefore the internal logs (session
+ * positions and group offsets) are copied first. The end offsets of all other logs are taken after
+ * that, so they are at or beyond every referenced offset. Plugin bundles follow. The metadata is
+ * last, so that it contains every topic, producer id and user that a log mentions. Topics created
+ * during the backup are omitted from it.
  *
- * <p>One thread; blocks.
+ * <p>Compaction is paused during the backup, because it could remove a key's last value within the
+ * copied range. The rescue of stragglers is paused too, because restored queues would look for them
+ * at their old offsets. A log is copied again if its start offset overtakes the read position.
+ *
+ * <p>Not thread-safe; blocks.
  */
 public final class BackupRun {
     private static final int TRIES = 20;
@@ -55,14 +57,14 @@ public final class BackupRun {
     private long batchBytes;
 
     /**
-     * What was made.
+     * The result of a backup.
      *
-     * @param bytes of the file
-     * @param leftOut topics without logs in it: their engine keeps nothing over a restart
+     * @param bytes the size of the file
+     * @param leftOut the topics whose logs were omitted because their engine does not persist data
      */
     public record Made(int logs, long batches, long bytes, List<String> leftOut) {}
 
-    /** A log and how far it is copied. */
+    /** A log and the offset up to which it is copied. */
     private record Cut(BrokerTopic topic, int partition, long end) {}
 
     private BackupRun(BackupSource source, FileLayer target) {
@@ -71,10 +73,10 @@ public final class BackupRun {
     }
 
     /**
-     * Writes the backup {@code name}, which must not exist; it has that name only when it is whole
-     * and durable.
+     * Writes the backup file {@code name}, which must not exist. The file gets that name only when
+     * it is complete and durable.
      *
-     * @throws RefusedException it cannot be made; nothing is left
+     * @throws RefusedException if the backup fails; no file is left behind
      */
     public static Made create(BackupSource source, FileLayer target, String name) {
         return new BackupRun(source, target).create(name);
@@ -87,7 +89,7 @@ public final class BackupRun {
                 throw new RefusedException(
                         Reason.RESOURCE_EXISTS, name + " exists already; choose another name");
             }
-            target.delete(beside); // of a broker that died
+            target.delete(beside); // Left over from a crash.
             long bytes;
             try (StorageFile file = target.open(beside, OpenMode.CREATE_NEW)) {
                 bytes = write(new BackupWriter(file));
@@ -112,7 +114,9 @@ public final class BackupRun {
 
     private String room() {
         try {
-            return "; " + target.usableBytes() + " bytes are free there, and nothing was left";
+            return "; "
+                    + target.usableBytes()
+                    + " bytes are free there, and the partial file was deleted";
         } catch (IOException unknown) {
             return "";
         }
@@ -122,13 +126,13 @@ public final class BackupRun {
         try {
             target.delete(beside);
         } catch (IOException stays) {
-            // The refusal says what is wrong with that place.
+            // The caller already reports the failure in this directory.
         }
     }
 
     private long write(BackupWriter out) throws IOException {
         out.frame(BackupFormat.ABOUT, source.about().encode());
-        // What refers to messages is taken before them: after a restore they come again at worst.
+        // Copy positions before messages, so that a restore at worst redelivers messages.
         for (BrokerTopic topic : topics(true)) {
             copy(out, ends(List.of(topic)));
         }
@@ -143,7 +147,9 @@ public final class BackupRun {
     // ---- logs
 
     /**
-     * @param refer whether to find those that refer to others
+     * Selects the topics to copy.
+     *
+     * @param refer true for the internal topics that refer to other topics, false for all others
      */
     private List<BrokerTopic> topics(boolean refer) {
         List<BrokerTopic> found = new ArrayList<>();
@@ -190,7 +196,7 @@ public final class BackupRun {
                 if (source.topics().find(cut.topic().id()) != null) {
                     throw refused;
                 }
-                out.cutTo(mark); // deleted meanwhile, and so taken out of the metadata
+                out.cutTo(mark); // The topic was deleted, so the metadata will omit it too.
             }
         }
     }
@@ -206,7 +212,7 @@ public final class BackupRun {
                 return;
             }
             out.cutTo(mark);
-            end = -1; // what lay before the start may have been written anew behind the end
+            end = -1; // Deleted records may have been rewritten beyond the old end.
         }
         throw new RefusedException(
                 Reason.BUSY,
@@ -217,12 +223,12 @@ public final class BackupRun {
                         + " moves faster than it can be copied");
     }
 
-    /** Whether the whole log was there to be read. */
+    /** Copies a log. Returns false if its start offset overtook the read position. */
     private boolean copied(BackupWriter out, RetryingPartition from, long end) throws IOException {
         Partition partition = from.led();
         long start = Math.min(partition.logStartOffset(), end);
         BrokerTopic topic = from.topic();
-        int generation = topic.generation(); // all that is read becomes one log of the newest
+        int generation = topic.generation(); // All generations are merged into the newest.
         var log =
                 new BackedUpLog(
                         partition.logId().inGeneration(generation),

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Reads a backup from its first byte to its last and believes nothing. One thread; blocks. */
+/** Reads a whole backup and validates every part of it. Not thread-safe; blocks. */
 public final class BackupScan {
     private final StorageFile file;
     private final BackupVisitor visitor;
@@ -50,16 +50,16 @@ public final class BackupScan {
         this.size = file.size();
     }
 
-    /** Checks everything. */
+    /** Validates a backup. */
     public static BackupSummary verify(FileLayer files, String name) throws IOException {
         return read(files, name, new BackupVisitor() {});
     }
 
     /**
-     * Checks everything and tells it, too.
+     * Validates a backup and passes its contents to a visitor.
      *
-     * @throws BackupException damaged, not whole, or of a newer version; what was told before is as
-     *     good as told
+     * @throws BackupException if the backup is damaged, incomplete or of a newer version; the
+     *     visitor may already have received part of it
      */
     public static BackupSummary read(FileLayer files, String name, BackupVisitor visitor)
             throws IOException {
@@ -75,11 +75,11 @@ public final class BackupScan {
             kind = frame();
         }
         if (position != size) {
-            throw fault(position, (size - position) + " bytes lie behind the end");
+            throw fault(position, (size - position) + " unexpected bytes follow the end frame");
         }
         BackupAbout whose = about;
         if (whose == null) {
-            throw fault(0, "does not say whose it is");
+            throw fault(0, "the frame that identifies the cluster is missing");
         }
         try {
             return new BackupSummary(
@@ -99,7 +99,7 @@ public final class BackupScan {
     private void header() throws IOException {
         ByteBuffer header = read(0, BackupFormat.HEADER_BYTES);
         if (header.getLong(0) != BackupFormat.MAGIC) {
-            throw new BackupException(file.path() + " is no backup of Mortise");
+            throw new BackupException(file.path() + " is not a Mortise backup");
         }
         if (header.getInt(12) != BackupFormat.headerCrc(header)) {
             throw fault(0, "the header's checksum is wrong");
@@ -126,7 +126,7 @@ public final class BackupScan {
         if (length < 0 || length > size - start) {
             throw fault(
                     position,
-                    "frame " + number + where() + " is damaged, or the file is not whole");
+                    "frame " + number + where() + " is damaged, or the file is truncated");
         }
         ByteBuffer payload = read(start, length);
         if (crc != BackupFormat.crc(number, kind, length, payload)) {
@@ -157,7 +157,7 @@ public final class BackupScan {
                 metadata.add(chunk);
             }
             case BackupFormat.END -> end(payload);
-            default -> throw fault(position, "frame " + number + " is of no known kind: " + kind);
+            default -> throw fault(position, "frame " + number + " has an unknown type: " + kind);
         }
     }
 
@@ -179,27 +179,33 @@ public final class BackupScan {
 
     private void between() throws IOException {
         if (log != null || fileName != null) {
-            throw fault(position, "another thing begins" + where() + ", which has no end");
+            throw fault(position, "an end frame is missing" + where());
         }
     }
 
     private void batches(ByteBuffer payload) throws IOException {
         BackedUpLog open = log;
         if (open == null) {
-            throw fault(position, "batches of no log");
+            throw fault(position, "record batches appear outside a log");
         }
         ByteBuf bytes = Unpooled.wrappedBuffer(payload);
         int at = 0;
         while (at < bytes.writerIndex()) {
             BatchFault wrong = BatchCheck.header(bytes, at, bytes.writerIndex() - at);
             if (wrong != BatchFault.NONE) {
-                throw fault(position, "a batch" + where() + " is not sound: " + wrong);
+                throw fault(position, "a batch" + where() + " is invalid: " + wrong);
             }
             long base = BatchFormat.baseOffset(bytes, at);
             long next = BatchFormat.nextOffset(bytes, at);
             if (next > open.endOffset() || (base < nextOffset && countInLog > 0)) {
                 throw fault(
-                        position, "a batch of offsets " + base + " to " + next + " lies" + where());
+                        position,
+                        "a batch of offsets "
+                                + base
+                                + " to "
+                                + next
+                                + " is out of range"
+                                + where());
             }
             nextOffset = next;
             countInLog++;
@@ -218,7 +224,9 @@ public final class BackupScan {
     private void logEnd(ByteBuffer payload) throws IOException {
         long counted = payload.getLong();
         if (log == null || counted != countInLog) {
-            throw fault(position, counted + " batches were written" + where());
+            throw fault(
+                    position,
+                    "the recorded count of " + counted + " batches does not match" + where());
         }
         sum(payload);
         batches += countInLog;
@@ -228,14 +236,16 @@ public final class BackupScan {
 
     private void sum(ByteBuffer payload) throws IOException {
         if (payload.getLong() != bytesInPart || payload.getInt() != (int) part.getValue()) {
-            throw fault(position, "bytes" + where() + " are not those that were written");
+            throw fault(
+                    position,
+                    "the data" + where() + " does not match its recorded size or checksum");
         }
     }
 
     private void file(String name) throws IOException {
         between();
         if (name.isEmpty() || name.contains("/") || name.startsWith(".")) {
-            throw fault(position, "'" + name + "' is no name of a plugin's file");
+            throw fault(position, "'" + name + "' is not a valid plugin file name");
         }
         fileName = name;
         begin();
@@ -245,7 +255,7 @@ public final class BackupScan {
 
     private void bytes(ByteBuffer payload) throws IOException {
         if (fileName == null) {
-            throw fault(position, "bytes of no file");
+            throw fault(position, "file data appears outside a plugin file");
         }
         count(payload);
         visitor.bytes(payload);
@@ -253,7 +263,7 @@ public final class BackupScan {
 
     private void fileEnd(ByteBuffer payload) throws IOException {
         if (fileName == null) {
-            throw fault(position, "the end of no file");
+            throw fault(position, "a file's end frame appears outside a plugin file");
         }
         sum(payload);
         visitor.fileEnd();
@@ -265,13 +275,13 @@ public final class BackupScan {
         if (payload.getInt() != logs
                 || payload.getLong() != batches
                 || payload.getLong() != batchBytes) {
-            throw fault(position, "its end does not agree with what lies before");
+            throw fault(position, "the totals in the end frame do not match the contents");
         }
     }
 
     private String where() {
         if (log != null) {
-            return " in " + log.name() + " behind offset " + nextOffset;
+            return " in " + log.name() + " after offset " + nextOffset;
         }
         return fileName == null ? "" : " in plugin file " + fileName;
     }
@@ -284,7 +294,9 @@ public final class BackupScan {
         ByteBuffer target = ByteBuffer.allocate(length);
         while (target.hasRemaining()) {
             if (file.read(target, from + target.position()) < 0) {
-                throw fault(from, "is not whole: it ends" + where() + ", after " + size + " bytes");
+                throw fault(
+                        from,
+                        "the file is truncated: it ends" + where() + ", after " + size + " bytes");
             }
         }
         return target.flip();

@@ -9,9 +9,9 @@ import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.Scheduler;
 
 /**
- * What a backup is made of.
+ * The parts of the broker from which a backup is created.
  *
- * @param plugins {@code data/plugins}
+ * @param plugins the directory {@code data/plugins}
  */
 public record BackupSource(
         BackupAbout about,

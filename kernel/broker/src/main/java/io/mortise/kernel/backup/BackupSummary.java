@@ -7,11 +7,11 @@ import io.mortise.kernel.metadata.MetadataImage;
 import java.util.List;
 
 /**
- * What a whole and sound backup holds.
+ * The contents of a validated backup.
  *
- * @param metadata the chunks that make {@code image}
- * @param files names below {@code data/plugins}
- * @param highestEpoch of a leader; -1 without logs
+ * @param metadata the snapshot chunks from which {@code image} was read
+ * @param files the file names below {@code data/plugins}
+ * @param highestEpoch the highest leader epoch, or -1 if there are no logs
  */
 public record BackupSummary(
         BackupAbout about,

@@ -5,27 +5,30 @@ package io.mortise.kernel.backup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Hears what a backup holds, in its order, each thing after it was checked. */
+/**
+ * Receives the contents of a backup in file order. Each frame is validated before it is passed on.
+ */
 public interface BackupVisitor {
-    /** A log begins. */
+    /** Called at the start of a log. */
     default void log(BackedUpLog log) throws IOException {}
 
     /**
-     * Batches of the log that began last.
+     * Called with record batches of the current log.
      *
-     * @param batches borrowed; whole, in ascending order, with gaps where compaction was
+     * @param batches borrowed; complete batches in ascending order, with gaps where compaction
+     *     removed records
      */
     default void batches(ByteBuffer batches) throws IOException {}
 
-    /** The log that began last is whole. */
+    /** Called at the end of the current log. */
     default void logEnd() throws IOException {}
 
-    /** A file of {@code data/plugins} begins. */
+    /** Called at the start of a file of {@code data/plugins}. */
     default void file(String name) throws IOException {}
 
-    /** Bytes of it; borrowed. */
+    /** Called with the next bytes of the current file. The buffer is borrowed. */
     default void bytes(ByteBuffer bytes) throws IOException {}
 
-    /** It is whole. */
+    /** Called at the end of the current file. */
     default void fileEnd() throws IOException {}
 }

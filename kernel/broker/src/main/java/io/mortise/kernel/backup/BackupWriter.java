@@ -7,19 +7,19 @@ import io.mortise.spi.runtime.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes frames, see {@link BackupFormat}. One thread. */
+/** Writes the frames of a {@link BackupFormat backup file}. Not thread-safe. */
 final class BackupWriter {
     private final StorageFile file;
     private long number;
     private long position;
 
-    /** Where to go back to. */
+    /** A position to which the file can be truncated. */
     record Mark(long number, long position) {}
 
     /**
-     * Begins with the header.
+     * Writes the file header.
      *
-     * @param file new; the caller closes it
+     * @param file a new file, which the caller closes
      */
     BackupWriter(StorageFile file) throws IOException {
         this.file = file;
@@ -44,7 +44,7 @@ final class BackupWriter {
         return new Mark(number, position);
     }
 
-    /** Forgets every frame behind the mark. */
+    /** Discards all frames after the mark. */
     void cutTo(Mark mark) throws IOException {
         file.truncate(mark.position());
         number = mark.number();

@@ -19,19 +19,20 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * Writes the logs of a backup into engines. Offsets stay; where compaction left a gap there is a
- * batch without records in its place, since an engine takes no gap. One thread; blocks.
+ * Writes the logs of a backup to storage engines and preserves their offsets. Gaps left by
+ * compaction are filled with empty batches, because engines require contiguous offsets. Not
+ * thread-safe; blocks.
  */
 public final class LogRestoration implements BackupVisitor {
     private static final int FORCE_BYTES = 16 << 20;
 
-    /** Where logs go. */
+    /** Chooses the engine of each restored log. */
     @FunctionalInterface
     public interface Engines {
         /**
-         * The engine that keeps a log from now on. Called once for each log.
+         * Returns the engine that will store a log. Called once for each log.
          *
-         * @throws RefusedException there is no such engine
+         * @throws RefusedException if the log's engine is not available
          */
         StorageEngine place(BackedUpLog log) throws IOException;
     }
@@ -45,8 +46,10 @@ public final class LogRestoration implements BackupVisitor {
     private long unforced;
 
     /**
-     * @param states of partitions
-     * @param wanted logs of topics that the metadata knows
+     * Creates a visitor that restores logs.
+     *
+     * @param states the directory of the partitions' state files
+     * @param wanted selects the logs whose topics are in the metadata
      */
     public LogRestoration(Engines engines, FileLayer states, Predicate<BackedUpLog> wanted) {
         this.engines = engines;
@@ -109,14 +112,14 @@ public final class LogRestoration implements BackupVisitor {
 
     private BackedUpLog begun() {
         if (log == null) {
-            throw new IllegalStateException("no log was begun");
+            throw new IllegalStateException("no log is being restored");
         }
         return log;
     }
 
     private StorageEngine target() {
         if (engine == null) {
-            throw new IllegalStateException("no log was begun");
+            throw new IllegalStateException("no log is being restored");
         }
         return engine;
     }
@@ -156,7 +159,10 @@ public final class LogRestoration implements BackupVisitor {
         }
     }
 
-    /** A batch as Kafka leaves it where compaction took every record. */
+    /**
+     * Returns an empty batch, like the one Kafka leaves when compaction has removed all of its
+     * records.
+     */
     static ByteBuffer withoutRecords(long base, long next, int epoch) {
         ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE);
         batch.putLong(BatchHeader.BASE_OFFSET, base);

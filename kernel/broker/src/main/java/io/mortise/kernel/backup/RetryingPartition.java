@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Reads a log and waits where it is away for a moment. One thread; blocks. */
+/** Reads a partition, and retries while it is temporarily unavailable. Not thread-safe; blocks. */
 final class RetryingPartition {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int MOST_PAUSES = 200;
@@ -32,9 +32,9 @@ final class RetryingPartition {
     private int pauses;
 
     /**
-     * Batches that were read.
+     * The batches of one read.
      *
-     * @param nextOffset where to read on
+     * @param nextOffset the offset at which to continue
      */
     record Read(ByteBuffer bytes, int batches, long nextOffset) {}
 
@@ -48,7 +48,7 @@ final class RetryingPartition {
         return topic;
     }
 
-    /** The partition, led here. */
+    /** Returns the partition, waiting until this node leads it. */
     Partition led() {
         Partition partition = topic.partition(index);
         while (partition == null) {
@@ -62,8 +62,8 @@ final class RetryingPartition {
     }
 
     /**
-     * Whole batches below {@code end}, the first being the one that holds {@code offset}; null if
-     * the log begins behind that now.
+     * Returns complete batches below {@code end}, starting with the one that contains {@code
+     * offset}. Returns null if the log now starts after that offset.
      */
     @Nullable Read read(long offset, long end, int maxBytes) throws IOException {
         while (true) {
@@ -86,7 +86,10 @@ final class RetryingPartition {
                 if (batches.sizeInBytes() > 0) {
                     return below(end, batches);
                 }
-                pause(new Refusal(Reason.BUSY, name() + ": nothing to read at " + offset));
+                pause(
+                        new Refusal(
+                                Reason.BUSY,
+                                name() + ": no data could be read at offset " + offset));
             } catch (java.util.concurrent.CompletionException failed) {
                 if (!(failed.getCause() instanceof RefusedException refused)) {
                     throw failed;
@@ -100,7 +103,7 @@ final class RetryingPartition {
     }
 
     private static Refusal unknown() {
-        return new Refusal(Reason.INTERNAL_ERROR, "nothing was read and nobody said why");
+        return new Refusal(Reason.INTERNAL_ERROR, "the read returned neither batches nor an error");
     }
 
     private Read below(long end, FetchedBatches batches) throws IOException {

@@ -1,19 +1,18 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Backups: metadata and logs of a running node in one file, and back into a data directory. The
- * file's layout: {@link io.mortise.kernel.backup.BackupFormat}. Making one: {@link
- * io.mortise.kernel.backup.BackupRun}; reading and checking: {@link
- * io.mortise.kernel.backup.BackupScan}; back into an engine: {@link
- * io.mortise.kernel.backup.LogRestoration}.
+ * Backs up the metadata and logs of a running node to one file, and restores them to a data
+ * directory. {@link io.mortise.kernel.backup.BackupFormat} defines the file, {@link
+ * io.mortise.kernel.backup.BackupRun} writes it, {@link io.mortise.kernel.backup.BackupScan} reads
+ * and validates it, and {@link io.mortise.kernel.backup.LogRestoration} writes its logs to engines.
  *
  * <p>Imports {@code metadata}, {@code partition}, {@code record}, {@code routing}, {@code runtime},
  * {@code topic}.
  *
  * <ul>
- *   <li>Every record acknowledged before it began is in it, and nothing in it refers to what is not
+ *   <li>A backup contains every record acknowledged before it began, and has no dangling references
  *       ({@code BackupRunTest}, {@code BackupTest}).
- *   <li>A damaged one restores nothing ({@code BackupTest}).
+ *   <li>Nothing is restored from a damaged backup ({@code BackupTest}).
  * </ul>
  */
 @NullMarked

@@ -33,9 +33,9 @@ import java.util.stream.Collectors;
 
 /**
  * Deletes the records that no queue needs from topics whose {@link RetentionMode} asks for it (ADR
- * 65). A pass deletes only records that were already there at the previous pass. It moves a
- * partition's start to the first needed record, and thins out the closed extents behind that. Works
- * on a serial executor of its own.
+ * 65). A pass deletes only records that already existed at the previous pass. It advances a
+ * partition's start offset to the first needed record, and thins the closed extents after it, which
+ * removes their unneeded records. Runs on its own serial executor.
  */
 final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AcknowledgedRetention.class);
@@ -45,15 +45,18 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
      */
     private static final long MIN_THINNED_BYTES = 128 << 10;
 
-    /** Smaller partitions take turns. */
+    /** Partitions below this size are spread over several passes. */
     private static final long SMALL_BYTES = 1 << 20;
 
-    /** Moving a start forces a file, which is not worth doing for thousands at each pass. */
+    /**
+     * Advancing a start offset forces a file, which is too costly for thousands of partitions in
+     * each pass.
+     */
     private static final int SMALL_PARTITIONS_PER_PASS = 64;
 
     private static final int EXTENTS_PER_PASS = 64;
 
-    /** Passes are skipped so that the search for dormant readers takes 2 % of the time. */
+    /** Passes are skipped so that the search for dormant readers takes only 2 % of the time. */
     private static final int SEARCH_SPACING = 50;
 
     private static final int MAX_SKIPPED_PASSES = 5;
@@ -156,7 +159,10 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Deletions block, and must not delay the watchers of new topics on the lane. */
+    /**
+     * Reclaims on another thread, because deletions block and must not delay the watchers of new
+     * topics on the serial executor.
+     */
     private CompletionStage<Void> reclaimAside(Map<PartitionKey, Candidate> candidates) {
         return CompletableFuture.runAsync(
                 () -> reclaim(new ArrayList<>(candidates.values())), services.scheduler()::execute);
@@ -229,7 +235,7 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
         return candidate.partition.sizeInBytes() < SMALL_BYTES;
     }
 
-    /** Returns false if they cannot be determined now. */
+    /** Looks for readers other than AMQP queues. Returns false if they cannot be determined now. */
     private boolean findOtherReaders(List<Candidate> candidates) {
         List<Candidate> automatic =
                 candidates.stream()
@@ -252,7 +258,10 @@ final class AcknowledgedRetention implements Topics.TopicListener, AutoCloseable
         return found;
     }
 
-    /** A reader is forgotten only after the mode has changed, so it is asked for first. */
+    /**
+     * Checks for a noticed reader before the mode, because a reader is forgotten only after the
+     * mode has changed.
+     */
     private boolean mayReclaim(Topic topic) {
         return !closed
                 && !readers.noticed(topic)

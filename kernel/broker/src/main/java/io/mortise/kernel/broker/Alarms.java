@@ -25,8 +25,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The conditions that an operator must correct while the broker runs. {@link #active} never blocks;
- * what is slow to find out is sampled in the background.
+ * The conditions that an operator must correct while the broker runs. {@link #active} never blocks,
+ * because conditions that are slow to check are sampled in the background.
  */
 final class Alarms implements AutoCloseable {
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -91,7 +91,7 @@ final class Alarms implements AutoCloseable {
                             kind.label());
         }
         this.sampling = environment.scheduler().repeat(this::sample, SAMPLE_NANOS);
-        // A task of its own, so that a disk that hangs does not freeze the other alarms.
+        // A separate task, so that a hanging disk does not freeze the other alarms.
         this.diskChecks = environment.scheduler().repeat(logs::checkDiskSpace, SAMPLE_NANOS);
     }
 
@@ -122,7 +122,10 @@ final class Alarms implements AutoCloseable {
         return messages.limit(MAX_ALARMS_PER_KIND);
     }
 
-    /** A protocol's own limit is reported only while no disk refuses all publishers. */
+    /**
+     * Reports the full disks, or if there are none, the protocols' own disk limits that are
+     * reached.
+     */
     private Stream<String> fullDisks() {
         List<String> full = logs.fullDisks();
         return full.isEmpty()

@@ -14,7 +14,7 @@ import io.mortise.spi.security.UserStore;
 
 import java.util.List;
 
-/** Puts authenticators into the security chain. */
+/** Starts authentication plugins and adds their authenticators to the security chain. */
 final class AuthenticatorActivator implements PluginActivator<AuthenticatorProvider> {
     private final PluginEnvironment environment;
     private final BrokerSecurity security;
@@ -51,7 +51,7 @@ final class AuthenticatorActivator implements PluginActivator<AuthenticatorProvi
         };
     }
 
-    /** The last authenticator stays while strangers can reach the broker. */
+    /** Keeps the last authenticator in use while any listener is reachable from other machines. */
     @Override
     public List<String> users(String pluginId) {
         if (security.authenticators() > 1) {
@@ -67,7 +67,7 @@ final class AuthenticatorActivator implements PluginActivator<AuthenticatorProvi
         return Parting.NEVER;
     }
 
-    /** What an authenticator is given. */
+    /** The context of an authentication plugin. */
     private static final class HostedAuthenticatorContext extends HostedContext
             implements AuthenticatorContext {
         private final UserStore users;

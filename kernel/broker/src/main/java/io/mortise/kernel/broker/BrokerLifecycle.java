@@ -109,14 +109,14 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The parts of the kernel and the plugins, started one after the other; each pushes how it is
- * closed, so that a start that fails half-way and a clean stop take the same way back.
+ * Starts the kernel's components and the plugins in order. Each step pushes its close action on a
+ * stack, so a failed start and a clean stop use the same shutdown path.
  */
 final class BrokerLifecycle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerLifecycle.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** Of a connector, as of Kafka's producers by default. */
+    /** The transaction timeout of connectors, which equals the default of Kafka's producer. */
     private static final long TRANSACTION_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final BrokerOptions options;
@@ -171,7 +171,7 @@ final class BrokerLifecycle implements AutoCloseable {
             openTopics();
             this.openTransactions = openAlarms().transactions();
             openSecurity();
-            // Not earlier: users.yaml is imported however full the heap is.
+            // Set only now, so that users.yaml is imported even if the heap is nearly full.
             metadata.limitBy(new MetadataLimits(memory, Runtime.getRuntime().maxMemory()));
             listeners.limitBy(memory);
             logs.logs().limitBy(memory);
@@ -210,12 +210,12 @@ final class BrokerLifecycle implements AutoCloseable {
         return listeners;
     }
 
-    /** Waits until every protocol serves that did not fail. */
+    /** Waits until every protocol that has not failed is ready. Returns false on timeout. */
     boolean awaitReady(long nanos) throws InterruptedException {
         var ready = new CountDownLatch(1);
         try (var looking = scheduler.repeat(() -> look(ready), POLL_NANOS)) {
             look(ready);
-            LOG.trace("Looking for readiness: {}", looking);
+            LOG.trace("Polling for readiness: {}", looking);
             boolean serves = ready.await(nanos, TimeUnit.NANOSECONDS);
             if (!serves) {
                 LOG.warn("Not ready yet: {}", readiness.underWay());
@@ -230,14 +230,16 @@ final class BrokerLifecycle implements AutoCloseable {
         }
     }
 
-    /** Listeners first, then what stands on them, the lock last. */
+    /**
+     * Closes the components in reverse order: the listeners first, the data directory's lock last.
+     */
     @Override
     public void close() {
         while (!closings.isEmpty()) {
             try {
                 closings.pop().close();
             } catch (Exception failed) {
-                LOG.error("A part of the broker did not close well", failed);
+                LOG.error("Failed to close a broker component; continuing the shutdown", failed);
             }
         }
     }
@@ -275,7 +277,9 @@ final class BrokerLifecycle implements AutoCloseable {
                 metrics.kernel());
     }
 
-    /** Whether a listener may be where the configuration has it. */
+    /**
+     * Returns a refusal if a listener must not bind to its configured addresses, otherwise null.
+     */
     private @Nullable Refusal judge(BrokerConfig configured, String listener) {
         boolean users = security != null && security.hasUsers();
         return ListenerGuard.check(options.config(), configured.listener(listener), users);
@@ -309,7 +313,10 @@ final class BrokerLifecycle implements AutoCloseable {
         return host;
     }
 
-    /** Without one, every topic and session would fail, each with a riddle. */
+    /**
+     * Refuses to start without a storage plugin, because every topic and session would fail with an
+     * obscure error.
+     */
     private void requireStorage() {
         if (plugins.descriptors().stream().noneMatch(it -> it.kind() == PluginKind.STORAGE)) {
             throw new RefusedException(
@@ -318,7 +325,7 @@ final class BrokerLifecycle implements AutoCloseable {
                             ? "there is no storage plugin on the class path, or none among those"
                                     + " asked for: add the artifact"
                                     + " io.mortise:mortise-storage-segment, or"
-                                    + " mortise-storage-memory for a broker that forgets"
+                                    + " mortise-storage-memory for a broker without persistence"
                             : "the directory of plugins "
                                     + options.bundles()
                                     + " holds no storage plugin, and none was installed: name"
@@ -355,7 +362,7 @@ final class BrokerLifecycle implements AutoCloseable {
                                                         "mortise-writer-" + writer.name(), writer),
                                         leadership));
         closings.push(opened.logs()::close);
-        // Queues hold their messages against retention only once they are recovered.
+        // Queues protect their messages from retention only after they are recovered.
         opened.logs().retainOnlyWhen(readiness::areSessionsReplayed);
         plugins.register(
                 new StorageActivator(
@@ -364,13 +371,13 @@ final class BrokerLifecycle implements AutoCloseable {
         return opened;
     }
 
-    /** The engine that keeps sessions which nobody uses; empty for none. */
+    /** Returns the engine that stores idle sessions, or an empty string if they stay in memory. */
     private String stateIndex() {
         String index = options.config().stateIndex();
         return index.equals(BrokerConfig.IN_MEMORY) ? "" : index;
     }
 
-    /** Null if sessions are in memory. */
+    /** Opens the session index, or returns null if sessions stay in memory. */
     private @Nullable KeyValueSpace openStateIndex() throws IOException {
         String index = stateIndex();
         try {
@@ -383,9 +390,9 @@ final class BrokerLifecycle implements AutoCloseable {
                             + index
                             + "': "
                             + refused.refusal().message()
-                            + ". Have the plugin storage-"
+                            + ". Install and start the plugin storage-"
                             + index
-                            + " installed and started, or write 'index: memory'");
+                            + ", or write 'index: memory'");
         }
     }
 
@@ -461,7 +468,7 @@ final class BrokerLifecycle implements AutoCloseable {
         }
     }
 
-    /** A broker that strangers could reach does not start at all. */
+    /** Refuses to start if unauthenticated clients could connect from other machines. */
     private void refuseUnsafeListeners() {
         for (String listener : options.config().listeners().keySet()) {
             Refusal refusal = judge(options.config(), listener);
@@ -615,7 +622,8 @@ final class BrokerLifecycle implements AutoCloseable {
                 .whenComplete(
                         (done, failed) -> {
                             if (failed != null) {
-                                LOG.error("Sessions cannot be opened", failed);
+                                LOG.error(
+                                        "Failed to recover the stored queues and sessions", failed);
                             }
                             readiness.sessionsReplayed();
                         });
@@ -675,8 +683,8 @@ final class BrokerLifecycle implements AutoCloseable {
                     ControlServer::close);
         } catch (IOException failed) {
             LOG.error(
-                    "The command line will not reach this broker: {} cannot be opened ({}); a"
-                            + " shorter data directory may help",
+                    "Cannot open the control socket {} ({}), so the command line cannot reach this"
+                            + " broker. A shorter path of the data directory may help",
                     files.root().resolve(ControlServer.FILE),
                     PlainFailure.text(failed));
         }
@@ -700,7 +708,7 @@ final class BrokerLifecycle implements AutoCloseable {
 
     private static <R> R opened(@Nullable R room) {
         if (room == null) {
-            throw new IllegalStateException("the broker has not come so far");
+            throw new IllegalStateException("this broker component has not been started yet");
         }
         return room;
     }

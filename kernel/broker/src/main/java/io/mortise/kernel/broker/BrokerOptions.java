@@ -30,19 +30,19 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * Everything that a broker is started with.
+ * The options with which a broker is started.
  *
- * @param data its directory
- * @param home what paths in the configuration are relative to
- * @param keys directory of the public keys whose plugins are trusted; may be absent
- * @param conf where the configuration was read and may be read again, or null
- * @param users to be imported at start, or null
- * @param bundles directory of the bundles to run, or null for the flat class path
- * @param classPathPlugins which plugins of the class path are wanted, by id
- * @param ephemeral whether listeners without a port of their own get a free one
- * @param ports by listener name; win over the configuration
- * @param aroundLogs what stands between the logs and a directory that keeps them
- * @param heap whose live data limits new state
+ * @param data the data directory
+ * @param home the base of relative paths in the configuration
+ * @param keys the directory of the public keys whose plugins are trusted; need not exist
+ * @param conf the directory from which the configuration was read and can be read again, or null
+ * @param users the users to import at start, or null
+ * @param bundles the directory of the bundles to run, or null to run the plugins on the class path
+ * @param classPathPlugins selects plugins on the class path by id
+ * @param ephemeral whether listeners without a configured port get a free one
+ * @param ports ports by listener name, which override the configuration
+ * @param aroundLogs wraps the file layer of each log directory
+ * @param heap the heap whose live data limits new state
  */
 record BrokerOptions(
         Path data,
@@ -76,7 +76,7 @@ record BrokerOptions(
         }
     }
 
-    /** Bounds and intervals of the logs as configured. */
+    /** Returns the configured limits and intervals of the logs. */
     PartitionOptions partitions() {
         LogsConfig logs = config.logs();
         return PartitionOptions.defaults()
@@ -90,23 +90,23 @@ record BrokerOptions(
     }
 
     /**
-     * The directories that keep logs, as configured.
+     * Returns the configured log directories.
      *
-     * @param files of the data directory
-     * @throws RefusedException one lies in another
+     * @param files the data directory
+     * @throws RefusedException if one directory is inside another
      */
     LogDisks logDisks(DiskFileLayer files) {
         return new LogDisks(files, logDirectories(), aroundLogs);
     }
 
-    /** Those of {@code logs.directories}, absolute. */
+    /** Returns the absolute paths of {@code logs.directories}. */
     List<Path> logDirectories() {
         return config.logs().directories().stream()
                 .map(it -> home.resolve(it).toAbsolutePath().normalize())
                 .toList();
     }
 
-    /** What settings of connectors may refer to, as configured. */
+    /** Returns the resolver for the secrets that connector settings may refer to. */
     SecretReferences secrets() {
         List<String> configured = config.connectors().secretDirectories();
         Path beside = conf == null ? home.resolve("conf") : conf.path();
@@ -121,9 +121,9 @@ record BrokerOptions(
                 System::getenv);
     }
 
-    /** Whose plugins are believed, as configured. */
+    /** Returns the verifier of plugin signatures. */
     BundleTrust bundleTrust() throws IOException {
-        Path root = keys.getRoot(); // so that no directory comes into being by looking for it
+        Path root = keys.getRoot(); // Opening the root avoids creating a missing key directory.
         String below = root.relativize(keys).toString();
         return new BundleTrust(
                 new TrustedKeys(new DiskFileLayer(root), below, keys.toString()),

@@ -24,12 +24,15 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The listeners of a configuration as the sockets need them.
+ * Converts the listeners of a configuration to socket settings.
  *
- * @param configured may be newer than that of the options
+ * @param configured may be newer than the configuration in {@code options}
  */
 record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
-    /** Of the plugins that are shipped, for {@link #check}: only a started one tells its own. */
+    /**
+     * The default ports of the shipped plugins, for {@link #check}. A plugin reports its own
+     * default only when it is started.
+     */
     private static final Map<String, Integer> USUAL_PORTS =
             Map.of(
                     "mqtt",
@@ -51,7 +54,10 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
                     "admin",
                     8080);
 
-    /** By name: first the one that is named as the protocol, then those that name it. */
+    /**
+     * Returns a protocol's listeners by name: first the one named after the protocol, then the
+     * others that are configured for it.
+     */
     Map<String, ListenerSettings> of(String protocol) {
         Map<String, ListenerSettings> listeners = new LinkedHashMap<>();
         listeners.put(protocol, settings(configured.listener(protocol)));
@@ -64,9 +70,9 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
     }
 
     /**
-     * Checks what can be checked without opening a port.
+     * Validates the listeners as far as possible without opening a port.
      *
-     * @throws io.mortise.spi.RefusedException the first fault
+     * @throws io.mortise.spi.RefusedException for the first error
      */
     void check() {
         Map<String, ListenerConfig> all = new LinkedHashMap<>();
@@ -94,14 +100,14 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
         }
     }
 
-    /** What its clients speak first. */
+    /** Returns the protocol with which the listener's connections begin. */
     private static String beginning(ListenerConfig listener) {
         boolean http =
                 listener.webSocket() != null || listener.protocol().equals(ListenerConfig.ADMIN);
         return http ? "HTTP" : listener.protocol();
     }
 
-    /** 0 if it is not known. */
+    /** Returns the listener's port, or 0 if it is unknown. */
     private int number(ListenerConfig listener) {
         int port = port(listener);
         return port == -1 ? USUAL_PORTS.getOrDefault(listener.protocol(), 0) : port;
@@ -137,7 +143,10 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
                 .getOrDefault(listener.name(), listener.port() == 0 ? usual : listener.port());
     }
 
-    /** RocketMQ's listeners came later than configurations that give their ports to others. */
+    /**
+     * Returns true if a RocketMQ listener must leave its default port to another listener.
+     * Configurations from before RocketMQ was supported may use those ports.
+     */
     private boolean yields(ListenerConfig listener) {
         Integer usual = USUAL_PORTS.get(listener.protocol());
         return listener.protocol().startsWith("rocketmq")
@@ -157,7 +166,7 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
                 listener.protocol().equals(ListenerConfig.ADMIN) ? beside : WebSocket.Mode.ONLY,
                 written.path(),
                 written.origins(),
-                options.config().anonymous()); // that of the start is the one in force
+                options.config().anonymous()); // Only the value at broker start applies.
     }
 
     private static @Nullable Proxies proxies(List<String> from) {

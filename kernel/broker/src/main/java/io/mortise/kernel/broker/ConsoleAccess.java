@@ -30,7 +30,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
-/** Whether there is a console, where it is, and how people get in. Any thread. */
+/**
+ * Tracks whether the web console is served and at which URL, and sets up its logins. Thread-safe.
+ */
 final class ConsoleAccess {
     private static final String TOKEN_FILE = "admin.token";
     private static final List<String> THIS_MACHINE = List.of("127.0.0.1", "0.0.0.0", "::");
@@ -65,7 +67,10 @@ final class ConsoleAccess {
         return logins;
     }
 
-    /** During a live upgrade there are two, and the newer ones count. */
+    /**
+     * Registers the console's pages. During a live upgrade two sets are registered, and the newer
+     * is served.
+     */
     Registration serve(Pages offered) {
         pages.addFirst(offered);
         return () -> pages.remove(offered);
@@ -76,8 +81,9 @@ final class ConsoleAccess {
     }
 
     /**
-     * What a start tells its user; null without a console. Whoever reads the log can use a link in
-     * it, so there is one only at the first start, and only if no administrator could log in.
+     * Returns the console's line for the startup log, or null if there is no console. Anyone who
+     * reads the log could use a login link in it, so a link is included only at the first start,
+     * and only if there is no administrator.
      */
     @Nullable String notice() {
         String url = url();
@@ -96,7 +102,10 @@ final class ConsoleAccess {
                 .anyMatch(it -> roles.of(it.tenant(), it.name()) == Role.ADMINISTRATOR);
     }
 
-    /** Of the listener {@code admin}, or else of any other of that protocol. */
+    /**
+     * Returns the URL of the listener {@code admin}, or else of another listener of that protocol.
+     * Returns null if there is no console.
+     */
     private @Nullable String url() {
         if (pages.isEmpty()) {
             return null;
@@ -109,7 +118,7 @@ final class ConsoleAccess {
                 .orElse(null);
     }
 
-    /** The machine's own name is of no use outside of a container; localhost often is. */
+    /** Prefers localhost, because a container's own host name is useless outside the container. */
     private static String url(Endpoint endpoint, ListenerConfig listener) {
         boolean here =
                 listener.advertised() == null

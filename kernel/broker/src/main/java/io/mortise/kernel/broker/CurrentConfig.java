@@ -11,9 +11,9 @@ import io.mortise.spi.RefusedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What mortise.yaml says of plugins and their listeners. While the broker starts that is what was
- * read first; a plugin that is started later gets what the file says by then, so that a changed
- * setting needs no restart of the broker. Any thread.
+ * Supplies the settings of plugins and their listeners from mortise.yaml. During broker startup,
+ * these are the settings that were read first. A plugin that starts later gets the file's current
+ * contents, so a changed setting needs no broker restart. Thread-safe.
  */
 final class CurrentConfig {
     private final BrokerOptions options;
@@ -23,15 +23,16 @@ final class CurrentConfig {
         this.options = options;
     }
 
-    /** The plugins that are wanted from the start were started. */
+    /** Called when the initial plugins have been started. */
     void started() {
         started = true;
     }
 
     /**
-     * The configuration for a plugin that is about to start; may read the file.
+     * Returns the configuration for a plugin that is about to start. May read the file.
      *
-     * @throws RefusedException the file is not valid any more: file, line, what to do
+     * @throws RefusedException if the file is no longer valid; the message has the file, the line
+     *     and the remedy
      */
     BrokerConfig read() {
         if (!started || options.conf() == null) {
@@ -44,7 +45,7 @@ final class CurrentConfig {
         }
     }
 
-    /** Reads users.yaml again. Returns what the start has read if the file is invalid now. */
+    /** Reads users.yaml again. If the file is now invalid, returns the version read at startup. */
     @Nullable UsersFile users() {
         try {
             return options.conf() == null ? options.users() : options.conf().users();

@@ -30,8 +30,8 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * A whole broker inside this process. Without further words it runs the plugins of the class path,
- * listens on free ports of loopback, and keeps everything below its data directory.
+ * A complete broker inside this process. By default it runs the plugins of the class path, listens
+ * on free ports of loopback, and keeps everything below its data directory.
  *
  * <pre>{@code
  * try (var broker = EmbeddedBroker.builder(data).start()) {
@@ -49,51 +49,54 @@ public final class EmbeddedBroker implements AutoCloseable {
     }
 
     /**
-     * Checks every byte of a backup.
+     * Validates every byte of a backup.
      *
-     * @throws io.mortise.kernel.backup.BackupException what is wrong with it
+     * @throws io.mortise.kernel.backup.BackupException if the backup is invalid
      */
     public static BackupSummary verify(Path backup) throws IOException {
         return Restore.verify(backup);
     }
 
-    /** A broker over {@code data}, which is made if absent. */
+    /**
+     * Returns a builder for a broker with the data directory {@code data}, which is created if
+     * absent.
+     */
     public static Builder builder(Path data) {
         return new Builder(data);
     }
 
-    /** The broker as plugins see it. */
+    /** Returns the broker as plugins see it. */
     public Broker broker() {
         return lifecycle.broker();
     }
 
-    /** What the command line and the HTTP API ask. */
+    /** Returns the admin API that the command line and HTTP use. */
     public Administration administration() {
         return lifecycle.administration();
     }
 
     /**
-     * A line for people on where the console is, with a link that logs in if this is the first
-     * start; null if no console runs.
+     * Returns a message with the console's URL, or null if no console runs. At the first start it
+     * includes a login link, unless there is an administrator.
      */
     public @Nullable String consoleNotice() {
         return lifecycle.console().notice();
     }
 
-    /** The plugins that run here. */
+    /** Returns the plugin host. */
     public PluginHost plugins() {
         return lifecycle.plugins();
     }
 
-    /** Where the open listeners are. */
+    /** Returns the endpoints of the open listeners. */
     public List<Endpoint> endpoints() {
         return lifecycle.listeners().endpoints();
     }
 
     /**
-     * The port of an open listener.
+     * Returns the port of an open listener.
      *
-     * @throws IllegalArgumentException if there is none of that name
+     * @throws IllegalArgumentException if no listener of that name is open
      */
     public int port(String listener) {
         for (Endpoint endpoint : lifecycle.listeners().endpoints()) {
@@ -104,17 +107,20 @@ public final class EmbeddedBroker implements AutoCloseable {
         throw new IllegalArgumentException(
                 "no listener '"
                         + listener
-                        + "' is open, only "
+                        + "' is open; the open ones are "
                         + lifecycle.listeners().endpoints());
     }
 
-    /** Stops: listeners first, then sessions and partitions with what they hold, the lock last. */
+    /**
+     * Stops the broker. Closes the listeners first, then the sessions and partitions with their
+     * data, and releases the data directory's lock last.
+     */
     @Override
     public void close() {
         lifecycle.close();
     }
 
-    /** What a broker is to be; one thread. */
+    /** Configures a broker. Not thread-safe. */
     public static final class Builder {
         private final Path data;
         private final Map<String, Integer> ports = new HashMap<>();
@@ -134,13 +140,13 @@ public final class EmbeddedBroker implements AutoCloseable {
             this.home = this.data;
         }
 
-        /** A configuration instead of the defaults. */
+        /** Uses this configuration instead of the defaults. */
         public Builder config(BrokerConfig value) {
             config = value;
             return this;
         }
 
-        /** As {@link #config(BrokerConfig)}, from the text of a mortise.yaml. */
+        /** Like {@link #config(BrokerConfig)}, from the text of a mortise.yaml. */
         public Builder config(String yaml) {
             try {
                 return config(BrokerConfigReader.read("mortise.yaml", yaml));
@@ -150,65 +156,69 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
 
         /**
-         * The mortise.yaml of a directory. A plugin that is started later gets the settings, and
-         * its listeners the addresses, that the file has by then.
+         * Uses the mortise.yaml of a directory. A plugin that is started later gets the settings
+         * and listener addresses that the file has at that time.
          */
         public Builder config(ConfigDirectory directory) throws ConfigException {
             conf = directory;
             return config(directory.config());
         }
 
-        /** What paths in the configuration are relative to; the data directory if not said. */
+        /**
+         * Sets the base of relative paths in the configuration. The default is the data directory.
+         */
         public Builder home(Path directory) {
             home = directory.toAbsolutePath().normalize();
             return this;
         }
 
         /**
-         * Directory of the keys whose plugins are trusted; {@code conf/keys} of the home if not
-         * said.
+         * Sets the directory of the keys whose plugins are trusted. The default is {@code
+         * conf/keys} in the home directory.
          */
         public Builder keys(Path directory) {
             keys = directory.toAbsolutePath().normalize();
             return this;
         }
 
-        /** Users and rules to apply at start, as {@code security.usersFile} says. */
+        /**
+         * Sets the users and rules to apply at start, in the mode of {@code security.usersFile}.
+         */
         public Builder users(UsersFile file) {
             users = file;
             return this;
         }
 
-        /** Only these plugins of the class path, by id. */
+        /** Runs only the class path plugins with these ids. */
         public Builder plugins(String... ids) {
             Set<String> wanted = Set.copyOf(Arrays.asList(ids));
             classPathPlugins = wanted::contains;
             return this;
         }
 
-        /** Runs the bundles of a directory, each in a class loader of its own. */
+        /** Runs the bundles in a directory, each in its own class loader. */
         public Builder bundles(Path directory) {
             bundles = directory.toAbsolutePath().normalize();
             return this;
         }
 
-        /** Listens on the protocols' usual ports, not on free ones. */
+        /** Listens on the protocols' default ports instead of free ones. */
         public Builder usualPorts() {
             ephemeral = false;
             return this;
         }
 
-        /** The port of one listener; 0 for a free one. */
+        /** Sets the port of one listener; 0 selects a free port. */
         public Builder port(String listener, int port) {
             ports.put(listener, port);
             return this;
         }
 
         /**
-         * Puts something between the logs and the directories that keep them: what makes a disk of
-         * a test fail.
+         * Wraps the file layer of each log directory, so that tests can inject disk failures.
          *
-         * @param around gets a directory and files in it, gives what logs are to see of them
+         * @param around receives a directory and its file layer, and returns the layer that the
+         *     logs use
          */
         public Builder aroundLogs(BiFunction<Path, FileLayer, FileLayer> around) {
             aroundLogs = around;
@@ -226,11 +236,11 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
 
         /**
-         * Checks the configuration as {@link #start} does, without starting: nothing is made, and
-         * no port is opened.
+         * Validates the configuration as {@link #start} does, but creates no files and opens no
+         * ports.
          *
-         * @return what has no effect yet, in sentences; empty if all of it has
-         * @throws io.mortise.spi.RefusedException the first fault, in plain words
+         * @return notices about settings that have no effect yet; empty if there are none
+         * @throws io.mortise.spi.RefusedException for the first error
          */
         public List<String> check() {
             BrokerOptions options = options();
@@ -241,10 +251,11 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
 
         /**
-         * Starts. Returns when every plugin that did not fail serves.
+         * Starts the broker. Returns when every plugin that has not failed is ready, or after
+         * waiting 60 seconds for that.
          *
-         * @throws io.mortise.spi.RefusedException the data directory is in use or of another
-         *     version, or the configuration cannot be followed
+         * @throws io.mortise.spi.RefusedException if the data directory is in use or of another
+         *     version, or the configuration is invalid
          */
         public EmbeddedBroker start() throws IOException, InterruptedException {
             var lifecycle = new BrokerLifecycle(options());
@@ -258,12 +269,12 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
 
         /**
-         * Makes the data directory out of a backup, without starting; {@link #start} then serves
-         * what the backup holds.
+         * Creates the data directory from a backup without starting the broker. {@link #start} then
+         * serves the restored data. If an exception listed here is thrown, nothing was created.
          *
-         * @throws io.mortise.spi.RefusedException the directory is not empty, or the configuration
-         *     is of another node or lacks a storage plugin; nothing was made
-         * @throws io.mortise.kernel.backup.BackupException the backup is damaged; nothing was made
+         * @throws io.mortise.spi.RefusedException if the directory is not empty, or the
+         *     configuration is for another node or lacks a storage plugin
+         * @throws io.mortise.kernel.backup.BackupException if the backup is damaged
          */
         public BackupSummary restore(Path backup) throws IOException, InterruptedException {
             return Restore.run(options(), backup);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Offers formats of records to all connectors. */
+/** Starts record format plugins and makes their formats available to all connectors. */
 final class FormatActivator implements PluginActivator<FormatProvider> {
     private final ConnectorRuntime connectors;
     private final Map<String, FormatProvider> active = new ConcurrentHashMap<>();
@@ -37,7 +37,7 @@ final class FormatActivator implements PluginActivator<FormatProvider> {
         };
     }
 
-    /** Connectors wait for their format, and go on where they were. */
+    /** Connectors wait until their format is back, and then resume. */
     @Override
     public Parting parting() {
         return Parting.WAITS;

@@ -11,7 +11,7 @@ import io.mortise.spi.admin.Pages;
 
 import org.jspecify.annotations.Nullable;
 
-/** What an admin plugin is given. */
+/** The context of an admin plugin. */
 final class HostedAdminContext extends HostedProtocolContext implements AdminContext {
     private final PluginScope scope;
     private final Administration administration;

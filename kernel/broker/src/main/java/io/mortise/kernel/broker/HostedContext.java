@@ -14,7 +14,10 @@ import io.mortise.spi.runtime.Scheduler;
 
 import java.util.random.RandomGenerator;
 
-/** What a plugin of any kind is given; its scheduler and metrics end with the scope. */
+/**
+ * The context that every kind of plugin receives. Its scheduler and metrics are closed with the
+ * plugin's scope.
+ */
 class HostedContext implements PluginContext {
     private final PluginScope scope;
     private final PluginEnvironment environment;
@@ -22,7 +25,9 @@ class HostedContext implements PluginContext {
     private final Metrics metrics;
 
     /**
-     * @param labels of all its metrics: name, value, name, value
+     * Creates the context.
+     *
+     * @param labels alternating names and values, which are added to all of the plugin's metrics
      */
     HostedContext(PluginScope scope, PluginEnvironment environment, String... labels) {
         this.scope = scope;

@@ -19,7 +19,7 @@ import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.transaction.Transaction;
 
-/** What a protocol plugin is given. */
+/** The context of a protocol plugin. */
 class HostedProtocolContext extends HostedContext implements ProtocolContext {
     private final PluginDescriptor descriptor;
     private final ProtocolServices services;

@@ -9,14 +9,16 @@ import io.mortise.spi.storage.StorageContext;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What a storage plugin is given for one directory. */
+/** The context of a storage plugin for one log directory. */
 final class HostedStorageContext extends HostedContext implements StorageContext {
     private final FileLayer files;
     private final Path root;
 
     /**
-     * @param directory that keeps the logs, as metrics name it
-     * @param root where {@code files} lie
+     * Creates the context.
+     *
+     * @param directory the log directory's name in metric labels
+     * @param root the path of {@code files}
      */
     HostedStorageContext(
             PluginScope scope,

@@ -18,7 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Where the storage engines that run keep their logs. Any thread; may block. */
+/** Describes the log directories of the running storage engines. Thread-safe; may block. */
 final class LogDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectories.class);
     private static final long UNKNOWN = -1;

@@ -15,16 +15,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** The directories that keep logs, as they lie on the machine. Any thread; may block. */
+/** Maps the log directories to paths and file layers on this machine. Thread-safe; may block. */
 final class LogDisks {
     private final DiskFileLayer data;
     private final List<Path> others;
     private final BiFunction<Path, FileLayer, FileLayer> around;
 
     /**
-     * @param others of {@code logs.directories}, absolute
-     * @param around what stands between the logs and a directory
-     * @throws RefusedException one lies in another
+     * Creates the mapping.
+     *
+     * @param others the absolute paths of {@code logs.directories}
+     * @param around wraps the file layer of each directory
+     * @throws RefusedException if one directory is inside another
      */
     LogDisks(DiskFileLayer data, List<Path> others, BiFunction<Path, FileLayer, FileLayer> around) {
         this.data = data;
@@ -34,9 +36,9 @@ final class LogDisks {
     }
 
     /**
-     * Sees that every directory can have a disk of its own.
+     * Checks that the directories are disjoint, so that each can be on its own disk.
      *
-     * @throws RefusedException one lies in another
+     * @throws RefusedException if one directory is inside another
      */
     static void refuseNested(Path data, List<Path> others) {
         List<Path> seen = new ArrayList<>(List.of(data.toAbsolutePath().normalize()));
@@ -56,18 +58,17 @@ final class LogDisks {
                             + other
                             + " and "
                             + one
-                            + " are the same or one lies in the other; each needs a disk of its"
-                            + " own to be of use");
+                            + " are the same or one is inside the other; put each on its own disk");
         }
     }
 
-    /** The data directory, looked at as the others are. */
+    /** Returns the data directory as a log directory. */
     LogDirectory primary() {
         return LogDirectory.primary(
                 "data", data.root().toString(), around.apply(data.root(), data));
     }
 
-    /** Those of {@code logs.directories}. */
+    /** Returns the directories of {@code logs.directories}. */
     List<LogDirectory> others() {
         List<LogDirectory> all = new ArrayList<>();
         for (Path path : others) {
@@ -83,7 +84,7 @@ final class LogDisks {
         return all;
     }
 
-    /** Where a directory lies. */
+    /** Returns the path of a directory. */
     Path root(LogDirectory directory) {
         return directory.isPrimary() ? data.root() : others.get(directory.number() - 1);
     }
@@ -95,22 +96,25 @@ final class LogDisks {
                 disk.totalBytes(), around(directory, disk).usableBytes());
     }
 
-    /** The files of an engine; made if absent, but the directory is not. */
+    /**
+     * Returns an engine's folder in a log directory. Creates the folder if it is absent, but never
+     * the log directory itself.
+     */
     DiskFileLayer below(LogDirectory directory, String engine) throws IOException {
         return layer(directory).below(of(engine));
     }
 
-    /** The files of a directory that is there. */
+    /** Returns the file layer of an existing directory. */
     DiskFileLayer layer(LogDirectory directory) throws IOException {
         return directory.isPrimary() ? data : DiskFileLayer.existing(root(directory));
     }
 
-    /** What logs see of files of that directory. */
+    /** Wraps a directory's file layer for use by the logs. */
     FileLayer around(LogDirectory directory, FileLayer files) {
         return around.apply(root(directory), files);
     }
 
-    /** Below the directory. */
+    /** Returns the path of an engine's folder, relative to a log directory. */
     static String of(String engine) {
         return "logs/" + engine;
     }

@@ -26,7 +26,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Puts together what the broker tells about itself beyond the metrics of its parts. One thread. */
+/** Sets up the broker-wide metrics, the statistics and the {@code $SYS} topics. Not thread-safe. */
 final class Monitoring implements AutoCloseable {
     private final PluginEnvironment environment;
     private final Metrics gauges;
@@ -37,11 +37,11 @@ final class Monitoring implements AutoCloseable {
         this.gauges = environment.metrics().kernel();
     }
 
-    /** Shows whether the broker and its plugins serve. */
+    /** Registers the gauges for readiness and failed plugins. */
     Monitoring health(Readiness readiness, PluginHost plugins) {
         gauges.gauge(
                 "mortise_broker_ready",
-                "Whether the broker serves, as /health/ready says: 1 or 0",
+                "1 if the broker is ready according to /health/ready, otherwise 0",
                 () -> readiness.ready() ? 1 : 0);
         gauges.gauge(
                 "mortise_plugin_failed",
@@ -53,13 +53,13 @@ final class Monitoring implements AutoCloseable {
         return this;
     }
 
-    /** Shows how full the file systems of the logs are. */
+    /** Registers the gauges for the size and free space of each log directory. */
     Monitoring disks(LogHost logs, LogDisks disks) {
         for (LogDirectory directory : logs.directories()) {
             String[] labels = {"directory", directory.name()};
             gauges.gauge(
                     "mortise_partition_directory_free_bytes",
-                    "Space that is left on the file system of a directory of logs",
+                    "Free space on the file system of a log directory",
                     () ->
                             bytes(
                                     directory,
@@ -69,7 +69,7 @@ final class Monitoring implements AutoCloseable {
                     labels);
             gauges.gauge(
                     "mortise_partition_directory_size_bytes",
-                    "Size of the file system of a directory of logs",
+                    "Size of the file system of a log directory",
                     () -> bytes(directory, () -> disks.layer(directory).totalBytes()),
                     labels);
         }
@@ -80,7 +80,7 @@ final class Monitoring implements AutoCloseable {
         long bytes() throws IOException;
     }
 
-    /** No number, and so no alert of a full disk, for one that is away. */
+    /** Returns NaN for an unavailable directory, so that it does not trigger a disk-full alert. */
     private static double bytes(LogDirectory directory, Size size) {
         try {
             return directory.offline() == null ? (double) size.bytes() : Double.NaN;
@@ -89,12 +89,12 @@ final class Monitoring implements AutoCloseable {
         }
     }
 
-    /** Shows how many topics there are, and how far their consumer groups are behind. */
+    /** Registers the gauges for the number of topics and the lag of consumer groups. */
     Monitoring topics(Topics topics, RunningProtocols protocols) {
         Metadata metadata = environment.metadata();
         gauges.gauge(
                 "mortise_broker_topics",
-                "Topics without the broker's own",
+                "Number of topics, excluding internal topics",
                 new TopicCount(metadata)::get);
         var lag =
                 new GroupMetrics(
@@ -113,7 +113,7 @@ final class Monitoring implements AutoCloseable {
         return tenants;
     }
 
-    /** Keeps the statistics of the last hour. */
+    /** Starts collecting the statistics of the last hour, and adds their route. */
     Monitoring statistics(AdminRouter router) {
         var statistics =
                 new Statistics(environment.metrics(), environment.clock(), environment.scheduler());
@@ -122,7 +122,7 @@ final class Monitoring implements AutoCloseable {
         return this;
     }
 
-    /** Feeds the {@code $SYS} topics. */
+    /** Starts publishing the {@code $SYS} topics. */
     Monitoring sys(SysTopics topics, MonitoringConfig config, String version) {
         running.add(
                 SysFigures.start(
@@ -140,7 +140,7 @@ final class Monitoring implements AutoCloseable {
         running.forEach(Registration::close);
     }
 
-    /** Counts again only when the metadata has changed. Any thread. */
+    /** Caches the number of topics until the metadata changes. Thread-safe. */
     private static final class TopicCount {
         private final Metadata metadata;
         private long version = -1;

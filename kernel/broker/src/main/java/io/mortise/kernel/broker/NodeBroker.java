@@ -17,7 +17,7 @@ import io.mortise.spi.security.Security;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The broker as plugins see it: a cluster of this one node. */
+/** The {@link Broker} that plugins see: a cluster of one node. */
 final class NodeBroker implements Broker {
     private final String clusterId;
     private final int nodeId;
@@ -33,7 +33,7 @@ final class NodeBroker implements Broker {
     private final Tracing tracing;
     private final MemoryBudget memory;
 
-    /** With the list of endpoints that it was made from; replaced when they change. */
+    /** Cached, and replaced when the listeners' endpoints change. */
     private volatile List<Node> nodes;
 
     NodeBroker(

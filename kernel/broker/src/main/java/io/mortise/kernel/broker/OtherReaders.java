@@ -26,9 +26,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Notices when something other than an AMQP queue reads a topic whose {@code retention.mode} is
- * {@code auto}, and then sets the mode to {@code limits}. The mode is metadata, so the reader is
- * remembered across restarts and while its plugin is stopped. Any thread.
+ * Detects when something other than an AMQP queue reads a topic whose {@code retention.mode} is
+ * {@code auto}, and then sets the mode to {@code limits}. The mode is stored in the metadata, so
+ * the reader is remembered across restarts and while its plugin is stopped. Thread-safe.
  */
 final class OtherReaders implements Topics.TopicListener {
     private static final Logger LOG = LoggerFactory.getLogger(OtherReaders.class);
@@ -84,7 +84,7 @@ final class OtherReaders implements Topics.TopicListener {
         noticed.remove(topic.id());
     }
 
-    /** Takes note of a reader. Does not block. */
+    /** Records that a topic has another reader. Does not block. */
     void notice(Topic topic, String reader) {
         if (noticed.putIfAbsent(topic.id(), reader) == null) {
             scheduler.execute(() -> store(topic));
@@ -107,7 +107,7 @@ final class OtherReaders implements Topics.TopicListener {
     }
 
     /**
-     * Notices the readers that are defined but may not be reading now. May block.
+     * Detects the readers that exist but may not be reading now. May block.
      *
      * @return false if they cannot be determined yet
      */

@@ -11,14 +11,14 @@ import io.mortise.spi.runtime.Scheduler;
 
 import java.util.random.RandomGenerator;
 
-/** What every plugin is given in some form. */
+/** The kernel services from which every plugin's context is built. */
 record PluginEnvironment(
         Clock clock,
         Scheduler scheduler,
         RandomGenerator random,
         BrokerMetrics metrics,
         Metadata metadata) {
-    /** What the plugin of that id keeps of its clients' definitions. */
+    /** Returns the store in which a plugin persists the definitions that its clients declare. */
     Definitions definitions(String plugin) {
         return new PluginDefinitions(metadata, plugin);
     }

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Producer ids with one block in reserve, so that a new producer can begin while metadata is away.
- * Any thread.
+ * Allocates blocks of producer ids. Keeps one block in reserve, so that a new producer can start
+ * while the metadata is unavailable. Thread-safe.
  */
 final class ProducerIds {
     private final Metadata metadata;
@@ -23,7 +23,7 @@ final class ProducerIds {
         this.metadata = metadata;
     }
 
-    /** The reserve, or a block from metadata; then another is put by. */
+    /** Returns the reserved block, or else a new one from the metadata, and refills the reserve. */
     CompletionStage<ProducerIdBlock> allocate() {
         ProducerIdBlock ready = takeReserve();
         if (ready != null) {
@@ -45,7 +45,7 @@ final class ProducerIds {
         return taken;
     }
 
-    /** Has a reserve soon, if metadata is there. */
+    /** Fetches a reserve block asynchronously, unless there is one or a fetch is in progress. */
     void putBy() {
         synchronized (this) {
             if (fetching || reserve != null) {

@@ -12,7 +12,7 @@ import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolProvider;
 
 /**
- * Starts protocol and admin plugins, which differ in what they are given only.
+ * Starts protocol and admin plugins, which differ only in their context.
  *
  * @param <P> the provider's SPI interface
  */
@@ -39,7 +39,10 @@ final class ProtocolActivator<P> implements PluginActivator<P> {
                 loops);
     }
 
-    /** Admin plugins get one loop: they answer people, not devices. */
+    /**
+     * Returns the activator of admin plugins. They get one event loop, because their traffic is
+     * light.
+     */
     static ProtocolActivator<AdminProvider> admins(
             ProtocolServices services, Administration administration, ConsoleAccess console) {
         return new ProtocolActivator<>(

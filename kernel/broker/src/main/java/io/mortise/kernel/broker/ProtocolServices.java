@@ -12,7 +12,7 @@ import io.mortise.spi.transaction.Transaction;
 
 import java.util.function.Supplier;
 
-/** What protocol and admin plugins are given of the broker. */
+/** The broker services that protocol and admin plugins receive. */
 record ProtocolServices(
         PluginEnvironment environment,
         Broker broker,

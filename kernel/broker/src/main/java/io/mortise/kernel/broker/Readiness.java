@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Whether the broker serves: everything has started, each protocol that is wanted answers, and who
- * has a password can log in. Any thread.
+ * Determines whether the broker is ready: startup has finished, every enabled protocol is serving,
+ * and users can log in. Thread-safe.
  */
 final class Readiness {
     private final PluginHost plugins;
@@ -29,12 +29,12 @@ final class Readiness {
         this.plugins = plugins;
     }
 
-    /** Every wanted plugin was started, or failed. */
+    /** Called when every enabled plugin has started or failed. */
     void started() {
         started = true;
     }
 
-    /** Stored sessions were replayed, or cannot be. */
+    /** Called when the replay of the stored sessions has finished or failed. */
     void sessionsReplayed() {
         sessionsReplayed = true;
     }
@@ -43,7 +43,7 @@ final class Readiness {
         return sessionsReplayed;
     }
 
-    /** Has asked whether anybody with a password could log in. */
+    /** Sets the check for whether clients can log in. */
     void loginPossible(BooleanSupplier possible) {
         loginPossible = possible;
     }
@@ -53,7 +53,7 @@ final class Readiness {
         alarms = source;
     }
 
-    /** The broker is about to stop. */
+    /** Called when the broker is about to stop. */
     void stopping() {
         started = false;
     }
@@ -71,7 +71,7 @@ final class Readiness {
         return new Health(true, waitingFor.isEmpty(), waitingFor, degraded, active, failed);
     }
 
-    /** What becomes ready by itself. */
+    /** Describes the pending steps that will finish without an operator's action. */
     List<String> underWay() {
         var waitingFor = new ArrayList<String>();
         if (!started) {
@@ -104,10 +104,10 @@ final class Readiness {
     private List<String> missing(List<String> failedPlugins) {
         var missing = new ArrayList<String>();
         for (String id : failedPlugins) {
-            missing.add("plugin '" + id + "' has failed: mortise plugin list says why");
+            missing.add("plugin '" + id + "' has failed: 'mortise plugin list' shows the cause");
         }
         if (!loginPossible.getAsBoolean()) {
-            missing.add("no authenticator runs, so nobody can log in: see mortise plugin list");
+            missing.add("no authenticator runs, so no user can log in: see 'mortise plugin list'");
         }
         return missing;
     }

@@ -43,9 +43,10 @@ import java.util.EnumSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Makes a data directory out of a backup: with the storage plugins that a broker of these options
- * would run, in a folder whose files move up when they are whole. That folder is inside, since the
- * directory may be a mounted volume, or lie where its owner cannot write. No broker runs meanwhile.
+ * Creates a data directory from a backup, using the storage plugins that a broker with the same
+ * options would run. The files are written to a staging folder and moved up when they are complete.
+ * The staging folder is inside the data directory, because that may be a mounted volume or have a
+ * read-only parent. No broker runs during the restore.
  */
 final class Restore {
     private static final String METADATA = "metadata";
@@ -64,7 +65,7 @@ final class Restore {
         this.name = file.getFileName().toString();
     }
 
-    /** Checks every byte of a backup. */
+    /** Validates every byte of a backup. */
     static BackupSummary verify(Path backup) throws IOException {
         Path file = backup.toAbsolutePath().normalize();
         return BackupScan.verify(
@@ -74,16 +75,17 @@ final class Restore {
     private static Path folder(Path file) {
         Path parent = file.getParent();
         if (parent == null || file.getFileName() == null) {
-            throw new RefusedException(Reason.INVALID_REQUEST, file + " names no file");
+            throw new RefusedException(Reason.INVALID_REQUEST, file + " is not a valid file path");
         }
         return parent;
     }
 
     /**
-     * Makes {@code options.data()}.
+     * Restores a backup to {@code options.data()}.
      *
-     * @throws RefusedException that directory is not empty, or the configuration is of another node
-     * @throws BackupException the backup is damaged; nothing was made
+     * @throws RefusedException if that directory is not empty, or the configuration is for another
+     *     node
+     * @throws BackupException if the backup is damaged; nothing is left behind
      */
     static BackupSummary run(BrokerOptions options, Path backup)
             throws IOException, InterruptedException {
@@ -121,7 +123,10 @@ final class Restore {
         }
     }
 
-    /** The folder goes last: until then no broker takes the directory. */
+    /**
+     * Moves the restored files up and deletes the staging folder last. No broker opens the
+     * directory while that folder exists.
+     */
     private static void moveUp(FileLayer files) throws IOException {
         for (String name : files.list(DataDirectory.RESTORING)) {
             files.rename(DataDirectory.RESTORING + "/" + name, name);
@@ -131,7 +136,10 @@ final class Restore {
         files.forceDirectory("");
     }
 
-    /** One of {@code logs.directories}, which the root of a file system may be. */
+    /**
+     * Refuses a log directory that is not empty. Ignores {@code lost+found}, because the directory
+     * may be the root of a file system.
+     */
     private static void refuseUsed(FileLayer files, Path directory) throws IOException {
         for (String name : files.list("")) {
             if (!name.equals(OF_FILE_SYSTEM)) {
@@ -176,7 +184,7 @@ final class Restore {
                     name
                             + " holds the data of node "
                             + found.about().nodeId()
-                            + ", configured is node "
+                            + ", but the configuration is for node "
                             + node);
         }
         String cluster = found.about().clusterId();
@@ -188,7 +196,7 @@ final class Restore {
             }
             logs(files, found, new LogDirectoryIdentity(cluster, node));
         }
-        delete(files, "bundle-cache"); // it knows this directory's passing name
+        delete(files, "bundle-cache"); // It refers to the staging folder's path.
         for (String file : files.list(PLUGINS)) {
             if (!file.endsWith(".jar") && !file.endsWith(".jar.sig")) {
                 files.delete(PLUGINS + "/" + file);
@@ -264,7 +272,7 @@ final class Restore {
         return host;
     }
 
-    /** Puts installed bundles back to where they were. */
+    /** Restores the installed plugin bundles. */
     private static final class Bundles implements BackupVisitor, AutoCloseable {
         private final FileLayer files;
         private @Nullable StorageFile open;

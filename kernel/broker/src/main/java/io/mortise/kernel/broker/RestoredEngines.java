@@ -26,9 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Every storage engine over every directory that keeps logs, all of them empty. A log is placed as
- * a new one is: where the fewest are, and beside the metadata where it is the broker's own. Logs
- * are placed by one thread.
+ * Opens every storage engine in every log directory for a restore, when all are empty. Places logs
+ * like new ones: internal logs in the data directory, beside the metadata, and others in the
+ * directory with the fewest logs. Only one thread may place logs.
  */
 final class RestoredEngines
         implements PluginActivator<StorageEngineProvider>, LogRestoration.Engines {
@@ -38,15 +38,17 @@ final class RestoredEngines
     private final FileLayer states;
     private final Predicate<TopicId> internal;
 
-    /** By name, in the order of the directories. */
+    /** The instances of each engine by engine name, in the order of the directories. */
     private final Map<String, List<StorageEngine>> opened = new ConcurrentHashMap<>();
 
-    /** Logs of clients in each directory. */
+    /** The number of non-internal logs in each directory. */
     private final int[] counts;
 
     /**
-     * @param states of partitions
-     * @param internal whether a topic is the broker's own
+     * Creates the activator.
+     *
+     * @param states the directory of the partitions' state files
+     * @param internal tests whether a topic is internal
      */
     RestoredEngines(
             PluginEnvironment environment,
@@ -107,9 +109,9 @@ final class RestoredEngines
             throw new RefusedException(
                     Reason.STORAGE_UNAVAILABLE,
                     log.name()
-                            + " is kept by the storage engine '"
+                            + " needs the storage engine '"
                             + log.engine()
-                            + "', which no plugin here offers; there is "
+                            + "', which no running plugin provides; available engines: "
                             + opened.keySet());
         }
         if (internal.test(log.id().topicId())) {

@@ -24,11 +24,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Brings storage engines to the logs, each over directories of its own: {@code logs/NAME} in the
- * data directory and in each of {@code logs.directories}.
+ * Starts storage plugins and registers their engines with the log host. Each engine gets the folder
+ * {@code logs/NAME} in the data directory and in each of {@code logs.directories}.
  */
 final class StorageActivator implements PluginActivator<StorageEngineProvider> {
-    /** People look for their own topics first. */
+    /** Sorts internal topics last, because operators look for their own topics first. */
     private static final Comparator<String> OWN_LAST =
             Comparator.<String, Boolean>comparing(name -> name.startsWith("__"))
                     .thenComparing(Comparator.naturalOrder());
@@ -41,8 +41,10 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
     private final Map<String, List<String>> enginesByPlugin = new ConcurrentHashMap<>();
 
     /**
-     * @param topicName for messages
-     * @param indexEngine that holds sessions, if one does
+     * Creates the activator.
+     *
+     * @param topicName resolves topic ids for messages
+     * @param indexEngine the engine that stores the session index, or an empty string
      */
     StorageActivator(
             PluginEnvironment environment,
@@ -82,7 +84,10 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
                 scope, environment, directory.name(), disks.around(directory, below), below.root());
     }
 
-    /** Some directories come later, when a thread of the kernel finds them. */
+    /**
+     * Opens engines with the plugin's context class loader, because a directory that comes online
+     * later is opened on a kernel thread.
+     */
     private record WithinLoader(StorageEngineProvider provider, ClassLoader loader)
             implements StorageEngineProvider {
         @Override

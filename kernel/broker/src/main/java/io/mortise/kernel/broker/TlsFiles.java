@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/** Reads the PEM files of a listener, anew each time. Equal for the same files. */
+/** Reads a listener's PEM files on every call. Instances with the same TLS settings are equal. */
 final class TlsFiles implements Supplier<Pem> {
     private final Path home;
     private final String listener;

@@ -14,7 +14,7 @@ import io.mortise.spi.trace.TracerProvider;
 
 import java.util.EnumSet;
 
-/** Gives the broker's spans to tracing plugins. */
+/** Starts tracing plugins and passes the broker's spans to them. */
 final class TracerActivator implements PluginActivator<TracerProvider> {
     private final PluginEnvironment environment;
     private final BrokerTracing tracing;
@@ -24,7 +24,10 @@ final class TracerActivator implements PluginActivator<TracerProvider> {
         this.tracing = new BrokerTracing(environment.clock());
     }
 
-    /** Starts the tracing plugins that are wanted; the answer is what protocols tell. */
+    /**
+     * Starts the enabled tracing plugins, and returns the {@link Tracing} to which protocols
+     * report.
+     */
     static Tracing open(PluginEnvironment environment, PluginHost plugins)
             throws InterruptedException {
         var activator = new TracerActivator(environment);

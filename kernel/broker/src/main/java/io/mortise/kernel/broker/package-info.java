@@ -1,15 +1,16 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Puts the kernel's packages and the plugins together to a running broker: {@link
- * io.mortise.kernel.broker.BrokerLifecycle} opens them in order, {@link
- * io.mortise.kernel.broker.EmbeddedBroker} is what other programs use.
+ * Assembles the kernel's packages and the plugins into a running broker. {@link
+ * io.mortise.kernel.broker.BrokerLifecycle} starts them in order, and {@link
+ * io.mortise.kernel.broker.EmbeddedBroker} is the API for other programs.
  *
  * <p>Imports all other packages of the kernel.
  *
  * <ul>
- *   <li>A broker that would let strangers in does not start ({@code EmbeddedBrokerTest}).
- *   <li>Ready means that whoever may connect is served ({@code ReadinessTest}).
+ *   <li>A broker that would accept unauthenticated clients from other machines does not start
+ *       ({@code EmbeddedBrokerTest}).
+ *   <li>A ready broker serves every client that is allowed to connect ({@code ReadinessTest}).
  * </ul>
  */
 @NullMarked

@@ -7,7 +7,10 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A body of known length; fails where the peer sends less, and leaves the connection open. */
+/**
+ * Reads a request body of known length, and fails if the peer sends less. Closing it leaves the
+ * connection open.
+ */
 final class BodyStream extends FilterInputStream {
     private long left;
 
@@ -37,6 +40,6 @@ final class BodyStream extends FilterInputStream {
 
     @Override
     public void close() {
-        // the connection is its owner's
+        // The caller owns the connection.
     }
 }

@@ -34,12 +34,12 @@ import java.util.concurrent.Semaphore;
  * connection, each on a virtual thread.
  */
 public final class ControlServer implements AutoCloseable {
-    /** Below the data directory. */
+    /** The socket's file name in the data directory. */
     public static final String FILE = "control.sock";
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlServer.class);
 
-    /** A message of 16 MB in base64, and room for what is said of it. */
+    /** Enough for a 16 MB message in Base64 and the rest of the request. */
     private static final int MAX_BODY_BYTES = 24 << 20;
 
     private static final int MAX_AT_ONCE = 32;
@@ -63,9 +63,10 @@ public final class ControlServer implements AutoCloseable {
     }
 
     /**
-     * Opens the socket and begins to serve.
+     * Opens the socket and starts serving.
      *
-     * @param plugins takes bundles as they arrive, which the administration takes in one piece only
+     * @param plugins receives uploaded bundles as streams, because the router accepts only complete
+     *     bodies
      */
     public static ControlServer open(
             Path data, AdminRouter administration, PluginRequests plugins, Scheduler scheduler)
@@ -92,7 +93,10 @@ public final class ControlServer implements AutoCloseable {
                 return;
             } catch (IOException | IllegalStateException failed) {
                 if (!closed) {
-                    LOG.error("The control socket ended", failed);
+                    LOG.error(
+                            "The control socket failed; the command line cannot reach this broker"
+                                    + " until it is restarted",
+                            failed);
                 }
                 return;
             }
@@ -105,7 +109,7 @@ public final class ControlServer implements AutoCloseable {
                 OutputStream out = new BufferedOutputStream(Channels.newOutputStream(connection))) {
             write(out, answer(in));
         } catch (IOException gone) {
-            LOG.debug("A control connection broke", gone);
+            LOG.debug("A connection to the control socket failed", gone);
         } finally {
             slots.release();
         }
@@ -135,7 +139,10 @@ public final class ControlServer implements AutoCloseable {
             }
         }
         if (head.contentLength() > MAX_BODY_BYTES) {
-            return error(413, Reason.TOO_LARGE, "a body has at most " + MAX_BODY_BYTES + " bytes");
+            return error(
+                    413,
+                    Reason.TOO_LARGE,
+                    "the request body exceeds the maximum of " + MAX_BODY_BYTES + " bytes");
         }
         byte[] body = in.readNBytes((int) head.contentLength());
         var request =

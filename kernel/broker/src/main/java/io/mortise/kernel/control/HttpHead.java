@@ -14,7 +14,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The head of an HTTP/1.1 request (RFC 9112): what a command line and curl send, and no more.
+ * The head of an HTTP/1.1 request (RFC 9112). Supports only the subset that the command line and
+ * curl send.
  *
  * @param contentLength 0 if there is no body
  */
@@ -27,10 +28,10 @@ record HttpHead(
     private static final int MAX_BYTES = 16 << 10;
 
     /**
-     * Reads up to the empty line.
+     * Reads the request line and the header fields.
      *
-     * @return null if the peer closed without a word
-     * @throws IOException this is no request that is understood here
+     * @return null if the peer closed the connection without sending anything
+     * @throws IOException if the request is malformed or unsupported
      */
     static @Nullable HttpHead read(InputStream in) throws IOException {
         String line = line(in);
@@ -39,11 +40,11 @@ record HttpHead(
         }
         String[] parts = line.split(" ", -1);
         if (parts.length != 3 || !parts[2].startsWith("HTTP/1.")) {
-            throw new IOException("no HTTP/1.1 request line");
+            throw new IOException("invalid HTTP/1.1 request line");
         }
         Map<String, String> fields = fields(in);
         if (fields.containsKey("transfer-encoding")) {
-            throw new IOException("send a Content-Length; chunked bodies are not understood here");
+            throw new IOException("send a Content-Length; chunked bodies are not supported");
         }
         int mark = parts[1].indexOf('?');
         return new HttpHead(
@@ -59,7 +60,7 @@ record HttpHead(
         for (String line = line(in); line != null && !line.isEmpty(); line = line(in)) {
             int colon = line.indexOf(':');
             if (colon < 1 || fields.size() == 100) {
-                throw new IOException("malformed header field, or more than 100");
+                throw new IOException("malformed header field, or more than 100 header fields");
             }
             String name = line.substring(0, colon).trim().toLowerCase(Locale.ROOT);
             fields.put(name, line.substring(colon + 1).trim());
@@ -69,7 +70,7 @@ record HttpHead(
 
     private static long length(String text) throws IOException {
         if (!text.matches("[0-9]{1,12}")) {
-            throw new IOException("Content-Length is '" + text + "'");
+            throw new IOException("invalid Content-Length '" + text + "'");
         }
         return Long.parseLong(text);
     }

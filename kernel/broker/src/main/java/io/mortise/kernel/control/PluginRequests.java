@@ -37,8 +37,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * {@code /api/v1/plugins} and {@code /api/v1/doctor}. No ordinary routes, since the control socket
- * hands a bundle to {@link #upload} as it arrives.
+ * Serves {@code /api/v1/plugins} and {@code /api/v1/doctor}. These are not ordinary routes, because
+ * the control socket streams bundles to {@link #upload}.
  */
 public final class PluginRequests implements AdminResource {
     private static final Logger LOG = LoggerFactory.getLogger(PluginRequests.class);
@@ -50,13 +50,14 @@ public final class PluginRequests implements AdminResource {
     private static final int FORBIDDEN = 403;
 
     /**
-     * Code may do everything, whatever its plugin is called: who brings it needs the right to all.
+     * Uploading a bundle requires the right for all plugins, because its code can do anything,
+     * whatever its id is.
      */
     private static final String EVERY_PLUGIN = "*";
 
     private final PluginHost host;
 
-    /** By method and pattern; all but the uploads. */
+    /** The handlers by method and path pattern, except for uploads. */
     private final Map<String, Answer> answers = new LinkedHashMap<>();
 
     private interface Answer {
@@ -103,11 +104,14 @@ public final class PluginRequests implements AdminResource {
         }
     }
 
-    /** Why the caller may not ask that, or null. The list shows what each may see. */
+    /**
+     * Returns a refusal if the caller may not make the request, otherwise null. The plugin list is
+     * filtered instead of refused.
+     */
     private static @Nullable Refusal denied(CallerRights rights, String method, String path) {
         String[] names = names(path);
         if (path.equals(DOCTOR)) {
-            return rights.onBroker(Operation.ALTER); // the broker may stand still for it
+            return rights.onBroker(Operation.ALTER); // The doctor may pause the broker.
         } else if (names.length == 1) {
             return null;
         }
@@ -124,17 +128,17 @@ public final class PluginRequests implements AdminResource {
         return rights.refusal(TenantId.DEFAULT, operation, ResourceType.PLUGIN, id);
     }
 
-    /** An empty one, the plugin's id, and what is done to it. */
+    /** Splits the path after the root into an empty segment, the plugin id and the action. */
     private static String[] names(String path) {
         return path.substring(Math.min(path.length(), ROOT.length())).split("/", -1);
     }
 
-    /** Whether the body is a bundle, to be handed to {@link #upload}. */
+    /** Returns true if the request's body is a bundle, which must be passed to {@link #upload}. */
     boolean streams(String method, String path) {
         return UPLOADS.contains(method + " " + path);
     }
 
-    /** Takes a bundle as it arrives; blocks. */
+    /** Receives a bundle as a stream, and verifies, installs or upgrades it. Blocks. */
     Response upload(CallerRights rights, String path, Map<String, String> query, InputStream body) {
         String offered = query.get("id");
         Refusal denied =
@@ -179,7 +183,9 @@ public final class PluginRequests implements AdminResource {
         return answer;
     }
 
-    /** Null for a file that does not say what it is. */
+    /**
+     * Describes what installing the bundle would do. Returns null if it has no valid descriptor.
+     */
     private @Nullable Map<String, @Nullable Object> plan(BundleFile received) {
         PluginPlan plan;
         try {
@@ -215,7 +221,7 @@ public final class PluginRequests implements AdminResource {
         Answer answer = answers.get(method + " " + pattern);
         if (answer == null) {
             throw new RefusedException(
-                    Reason.UNKNOWN_RESOURCE, method + " " + path + " is nothing known");
+                    Reason.UNKNOWN_RESOURCE, method + " " + path + " is not a known operation");
         }
         return answer.to(rights, id, force);
     }

@@ -4,13 +4,15 @@ package io.mortise.kernel.control;
 
 import io.mortise.spi.Refusal;
 
-/** Names an uploaded bundle as its sender does, not by the file that it is kept in meanwhile. */
+/** Replaces an upload's temporary file name in messages with the name that the sender gave. */
 final class UploadName {
     private final String name;
     private String kept = "";
 
     /**
-     * @param name empty if the sender did not say
+     * Creates the replacement.
+     *
+     * @param name the sender's file name, or an empty string if none was given
      */
     UploadName(String name) {
         this.name = name.isEmpty() ? "the bundle" : name;

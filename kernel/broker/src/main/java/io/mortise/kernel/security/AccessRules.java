@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The rules in the metadata. Any thread. */
+/** Reads and changes the access rules in the metadata. Thread-safe. */
 public final class AccessRules {
     private static final int MAX_RULES = 100_000;
 
@@ -35,12 +35,12 @@ public final class AccessRules {
         this.metadata = metadata;
     }
 
-    /** The rules of all tenants, in no order. */
+    /** Returns the rules of all tenants, in no particular order. */
     public List<AccessRule> all() {
         return List.copyOf(metadata.image().rules().values());
     }
 
-    /** All rules of a tenant, in order of id. */
+    /** Returns the rules of a tenant, sorted by id. */
     public List<AccessRule> all(TenantId tenant) {
         List<AccessRule> rules = new ArrayList<>(metadata.image().rules().values());
         rules.removeIf(rule -> !rule.tenant().equals(tenant));
@@ -48,7 +48,7 @@ public final class AccessRules {
         return rules;
     }
 
-    /** The rules, of either effect, that speak of this request; in order of id. */
+    /** Returns the allow and deny rules that match a request, sorted by id. */
     public List<AccessRule> matching(
             Principal principal, String host, Operation operation, ResourceType type, String name) {
         int bit = Operations.bit(operation);
@@ -59,12 +59,12 @@ public final class AccessRules {
                 .toList();
     }
 
-    /** The rule of that id, or null. */
+    /** Returns the rule with this id, or null. */
     public @Nullable AccessRule find(String id) {
         return metadata.image().rules().find(id);
     }
 
-    /** Adds a rule; one that is there already is no error. */
+    /** Adds a rule. Does nothing if it already exists. */
     public CompletionStage<Void> add(AccessRule rule) {
         return metadata.change(
                 image -> {
@@ -78,7 +78,7 @@ public final class AccessRules {
                 });
     }
 
-    /** Takes rules away and adds others at once; what is so already is no error. */
+    /** Removes and adds rules atomically. Skips rules that are already absent or present. */
     public CompletionStage<Void> change(
             Collection<AccessRule> removed, Collection<AccessRule> added) {
         return metadata.change(
@@ -107,7 +107,8 @@ public final class AccessRules {
 
     private static RefusedException tooMany() {
         return new RefusedException(
-                Reason.QUOTA_EXCEEDED, "there are " + MAX_RULES + " rules, which is the bound");
+                Reason.QUOTA_EXCEEDED,
+                "cannot add the rule: the maximum is " + MAX_RULES + " rules");
     }
 
     /** Removes a rule; fails with UNKNOWN_RESOURCE if there is none of that id. */

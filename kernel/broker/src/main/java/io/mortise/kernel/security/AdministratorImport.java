@@ -20,7 +20,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Adds the {@link FirstAdministrator} at start. A user that is there stays as it is. */
+/**
+ * Adds the {@link FirstAdministrator} at start. An existing user of that name is left unchanged.
+ */
 public final class AdministratorImport {
     private static final Logger LOG = LoggerFactory.getLogger(AdministratorImport.class);
     private static final int PASSWORD_BYTES = 16;
@@ -28,12 +30,13 @@ public final class AdministratorImport {
     private AdministratorImport() {}
 
     /**
-     * Blocks until the user is committed. A generated password is logged, since a container has no
-     * other way to tell it.
+     * Adds the administrator and blocks until it is committed. A generated password is logged,
+     * because a container has no other way to show it.
      *
-     * @param conf null for a broker that was given no directory, and so no environment
-     * @param random secure
-     * @throws RefusedException the variables are wrong, or the user cannot be kept
+     * @param conf null if the broker has no configuration directory, and therefore ignores the
+     *     environment
+     * @param random a secure generator
+     * @throws RefusedException if the variables are invalid, or the user cannot be stored
      */
     public static void run(
             @Nullable ConfigDirectory conf,
@@ -80,7 +83,7 @@ public final class AdministratorImport {
         }
     }
 
-    /** In hexadecimal, which needs no quoting in shells and URLs. */
+    /** Generates a password in hexadecimal, which needs no quoting in shells and URLs. */
     private static String generate(RandomGenerator random) {
         byte[] bytes = new byte[PASSWORD_BYTES];
         random.nextBytes(bytes);

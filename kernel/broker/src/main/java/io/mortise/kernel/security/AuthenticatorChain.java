@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/** The authenticators of plugins, in the order in which they are asked. Any thread. */
+/** The plugins' authenticators, in the order in which they are consulted. Thread-safe. */
 final class AuthenticatorChain implements Iterable<ChainLink> {
     private final List<ChainLink> links = new CopyOnWriteArrayList<>();
 
     /**
-     * Adds one behind those that are there, but before those that judge everyone; closing waits for
-     * the calls under way in it.
+     * Adds an authenticator after the existing ones, but before those for which {@link
+     * Authenticator#judgesEveryone} is true. Closing the registration waits for its calls in
+     * progress.
      */
     Registration add(String pluginId, Authenticator authenticator) {
         ChainLink link = new ChainLink(pluginId, authenticator);
@@ -51,23 +52,28 @@ final class AuthenticatorChain implements Iterable<ChainLink> {
         return links.stream().anyMatch(ChainLink::judgesTokens);
     }
 
-    /** Of new SCRAM keys; 0 if no authenticator lets users in by a proof. */
+    /** Returns the iteration count for new SCRAM keys, or 0 if no authenticator supports proofs. */
     int scramIterations() {
         return links.stream().mapToInt(ChainLink::scramIterations).max().orElse(0);
     }
 
-    /** Those that are there now. */
+    /** Iterates over a snapshot of the chain. */
     @Override
     public Iterator<ChainLink> iterator() {
         return links.iterator();
     }
 
-    /** The password as the first one that keeps passwords encodes it, or null; slow. */
+    /**
+     * Encodes a password with the first authenticator that stores passwords, or returns null if
+     * none does. Slow.
+     */
     @Nullable String encode(byte[] password) {
         return first(link -> link.encode(password));
     }
 
-    /** A secret of the first one that makes any, or null. */
+    /**
+     * Returns a secret from the first authenticator that generates secrets, or null if none does.
+     */
     @Nullable GeneratedSecret generate() {
         return first(ChainLink::generate);
     }

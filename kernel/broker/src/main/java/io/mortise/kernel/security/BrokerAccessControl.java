@@ -17,7 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The users and rules, as protocols see them. */
+/** Gives protocol plugins access to the users and rules. */
 public record BrokerAccessControl(UserStore users, AccessRules stored, BrokerSecurity security)
         implements AccessControl {
     @Override

@@ -44,7 +44,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
-/** The kernel's security chain: authenticators of plugins, rules of the metadata. */
+/**
+ * Authenticates clients with the plugins' authenticators, and authorizes them with the rules in the
+ * metadata.
+ */
 public final class BrokerSecurity implements Security, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSecurity.class);
 
@@ -61,15 +64,15 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private final Registration following;
     private volatile RuleBook rules;
 
-    /** Users removed since they were let in: their connections may do nothing more. */
+    /** The users that have been removed. Their open connections are denied every operation. */
     private volatile Set<Principal> removed = Set.of();
 
     /**
-     * Follows {@code metadata} from now on.
+     * Creates the service and subscribes to changes of {@code metadata}.
      *
-     * @param anonymous whether clients without credentials are let in
-     * @param random secure: it makes the key of what is remembered
-     * @param busy runs each task on a thread that may keep a processor busy
+     * @param anonymous whether clients without credentials are accepted
+     * @param random a secure generator for the key of the credential cache
+     * @param busy runs each task on a thread that is suitable for CPU-intensive work
      */
     public BrokerSecurity(
             Metadata metadata,
@@ -102,8 +105,9 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     }
 
     /**
-     * Adds an authenticator behind those that are there, but before those that judge everyone;
-     * closing waits for the calls under way in it.
+     * Adds an authenticator after the existing ones, but before those for which {@link
+     * Authenticator#judgesEveryone} is true. Closing the registration waits for its calls in
+     * progress.
      */
     public Registration register(String pluginId, Authenticator authenticator) {
         Registration link = chain.add(pluginId, authenticator);
@@ -114,14 +118,14 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         };
     }
 
-    /** How many authenticators there are. */
+    /** Returns the number of authenticators. */
     public int authenticators() {
         return chain.size();
     }
 
     /**
-     * The password as the first authenticator that keeps passwords encodes it, or null if none
-     * does; slow on purpose.
+     * Encodes a password with the first authenticator that stores passwords, or returns null if
+     * none does. Deliberately slow.
      */
     public @Nullable String encode(byte[] password) {
         return processors.call(() -> chain.encode(password));
@@ -132,7 +136,9 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         return processors.call(() -> keys.matchesPassword(password));
     }
 
-    /** A secret that nobody can guess and its credential, or null if no authenticator makes any. */
+    /**
+     * Returns a random secret with its credential, or null if no authenticator generates secrets.
+     */
     public @Nullable GeneratedSecret generate() {
         return chain.generate();
     }
@@ -174,7 +180,10 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                 || rules.allowed(principal, host, client, operation, type, name);
     }
 
-    /** Whether the rules allow it on every topic whose name begins so, future ones included. */
+    /**
+     * Returns true if the rules allow the operation on every topic with the prefix, including
+     * future ones.
+     */
     public boolean allowedOnTopics(
             Principal principal, String host, Operation operation, String prefix) {
         return principal.isBroker()
@@ -253,8 +262,8 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     }
 
     /**
-     * An authenticator with users of its own knows one who was removed from the metadata. Not if
-     * the removal came while it judged.
+     * Unblocks a user who was removed from the metadata but has been accepted by an authenticator
+     * with its own user store. Does nothing if a user changed during that authentication.
      */
     private synchronized void welcomeBack(Principal principal, long changesBefore) {
         if (removed.contains(principal) && remembered.changes() == changesBefore) {
@@ -274,7 +283,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         }
     }
 
-    // ---- following the metadata, on its thread
+    // ---- metadata changes, on the metadata thread
 
     private void follow(MetadataImage before, MetadataImage after, List<MetadataRecord> records) {
         boolean rulesChanged = before.users().isEmpty() != after.users().isEmpty();
@@ -284,13 +293,13 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                 case RulePut _, RuleRemoved _ -> rulesChanged = true;
                 case UserPut it -> userChanged(it.tenant(), it.name(), before, after, revoked);
                 case UserRemoved it -> userChanged(it.tenant(), it.name(), before, after, revoked);
-                default -> {} // not about security
+                default -> {} // unrelated to security
             }
         }
         if (isOpen(before) && !isOpen(after)) {
             LOG.info(
-                    "There are users or rules: from now on clients may do what a rule allows, and"
-                            + " nothing else. Clients without credentials {}.",
+                    "Access control is active because users or rules exist: clients may do only"
+                            + " what a rule allows. Clients without credentials {}.",
                     anonymous ? "act as User:ANONYMOUS" : "are refused");
         }
         if (rulesChanged) {
@@ -319,23 +328,26 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         }
     }
 
-    /** One more way to log in ends no connection. */
+    /**
+     * Returns true if all earlier credentials remain valid. Adding a login method closes no
+     * connection.
+     */
     private static boolean keepsAll(StoredUser is, StoredUser was) {
         return StoredCredential.parse(is.credential())
                 .keepsAllOf(StoredCredential.parse(was.credential()));
     }
 
-    /** Whether clients without credentials are let in. */
+    /** Returns true if clients without credentials are accepted. */
     public boolean letsAnonymousIn() {
         return anonymous;
     }
 
-    /** Whether there is any user. */
+    /** Returns true if at least one user exists. */
     public boolean hasUsers() {
         return !metadata.image().users().isEmpty();
     }
 
-    /** Whether everybody may do everything, because there is neither a user nor a rule. */
+    /** Returns true if there is neither a user nor a rule, so that clients may do everything. */
     public boolean isOpen() {
         return isOpen(metadata.image());
     }

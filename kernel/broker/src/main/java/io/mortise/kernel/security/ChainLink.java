@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 
-/** One authenticator in the chain; once closed it abstains, and no thread is left in it. */
+/**
+ * One authenticator in the chain. After it is closed it abstains, and no call into it is still
+ * running.
+ */
 final class ChainLink {
     private static final Logger LOG = LoggerFactory.getLogger(ChainLink.class);
     private static final Verdict FAILED =
@@ -42,7 +45,7 @@ final class ChainLink {
                 authenticator instanceof ProofAuthenticator it ? it.scramIterations() : 0;
     }
 
-    /** Whether it must be asked where it may keep a processor busy. */
+    /** Returns true if the check must run on a thread for CPU-intensive work. */
     boolean isExpensive(Credentials credentials) {
         return ask(() -> authenticator.isExpensive(credentials), false, true, credentials);
     }
@@ -86,12 +89,14 @@ final class ChainLink {
         return authenticator instanceof BearerAuthenticator;
     }
 
-    /** {@link ProofAuthenticator#scramIterations}, or 0 if it is none. */
+    /**
+     * Returns {@link ProofAuthenticator#scramIterations}, or 0 for other kinds of authenticator.
+     */
     int scramIterations() {
         return scramIterations;
     }
 
-    /** The password as this authenticator keeps it, or null if it keeps none. */
+    /** Returns the password's stored form, or null if this authenticator stores no passwords. */
     @Nullable String encode(byte[] password) {
         inUse.readLock().lock();
         try {
@@ -101,7 +106,7 @@ final class ChainLink {
         }
     }
 
-    /** A secret that needs no slow hash, or null if this authenticator makes none. */
+    /** Returns a secret that needs no slow hash, or null if this authenticator generates none. */
     @Nullable GeneratedSecret generate() {
         inUse.readLock().lock();
         try {
@@ -111,7 +116,7 @@ final class ChainLink {
         }
     }
 
-    /** Waits for the calls under way. */
+    /** Waits for the calls in progress, and prevents new ones. */
     void close() {
         inUse.writeLock().lock();
         try {

@@ -21,10 +21,10 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Makes the salt and the iteration count that SCRAM shows for an unknown user name. Users have
- * different iteration counts and salt formats, depending on the tool that set their password. Each
- * unknown name imitates one real user, so that the answer does not tell whether the name exists
- * (ADR 66).
+ * Generates the salt and iteration count that SCRAM returns for an unknown user name. Real users
+ * have different iteration counts and salt formats, depending on the tool that set their password.
+ * Each unknown name imitates one real user, so that the response does not reveal whether the name
+ * exists (ADR 66).
  */
 final class DecoyScramKeys {
     private static final int DEFAULT_SALT_BYTES = 16;

@@ -15,35 +15,42 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many refused logins came from an address lately; addresses of IPv6 count by their network of
- * 64 bits, of which a client has as many as it likes. Only refusals wait for it, and addresses
- * without any are judged first: other devices behind the same router get in. Any thread.
+ * Counts the recent failed logins of each address. IPv6 addresses are grouped by their /64 network,
+ * because a client can use any address in it. The count delays only refusals, and gives priority to
+ * addresses without failures, so other devices behind the same router can still log in.
+ * Thread-safe.
  */
 final class FailedLogins {
     private static final int MAX_ADDRESSES = 10_000;
 
-    /** One is forgotten in so long. */
+    /** The time after which the count of an address drops by one. */
     private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    /** Answered at once, so that people and test suites notice nothing. */
+    /**
+     * The number of failures that are answered without delay, so that typing errors and test suites
+     * are not slowed down.
+     */
     private static final int FREE = 10;
 
     private static final int MOST = 30;
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Less than any known client waits for its answer. */
+    /** The maximum delay, which is shorter than the timeout of any known client. */
     private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Clock clock;
 
-    /** When all of an address are forgotten; the one not seen for longest goes first. */
+    /**
+     * When the count of each network reaches zero. The least recently seen network is evicted
+     * first.
+     */
     private final Map<Long, Long> forgottenAt = new LinkedHashMap<>(16, 0.75f, true);
 
     FailedLogins(Clock clock) {
         this.clock = clock;
     }
 
-    /** How many of them are not forgotten. */
+    /** Returns the number of recent failures of the client's network. */
     synchronized int recent(InetSocketAddress client) {
         Long network = network(client.getAddress());
         Long until = forgottenAt.get(network);
@@ -59,9 +66,9 @@ final class FailedLogins {
     }
 
     /**
-     * One more.
+     * Records a failed login.
      *
-     * @return for how long the client waits for its answer
+     * @return the delay of the response in nanoseconds
      */
     synchronized long refused(InetSocketAddress client) {
         int count = Math.min(recent(client) + 1, MOST);
@@ -72,7 +79,10 @@ final class FailedLogins {
         return Math.clamp((count - FREE) * STEP_NANOS, 0, LONGEST_NANOS);
     }
 
-    /** An address of IPv4 as a number below those of IPv6's networks in use. */
+    /**
+     * Returns the key of an address: the /64 prefix for IPv6, and for IPv4 a number below all IPv6
+     * prefixes in use.
+     */
     static long network(@Nullable InetAddress address) {
         if (address == null) {
             return -1;

@@ -13,17 +13,17 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /**
- * No stranger from another machine: a listener for messages beyond loopback needs users and no
- * anonymous clients.
+ * Prevents unauthenticated access from other machines. A listener may bind to a non-loopback
+ * address only if a user exists and anonymous access is off.
  */
 public final class ListenerGuard {
     private ListenerGuard() {}
 
     /**
-     * Judges where a listener is to be bound. Resolves names, so it may block.
+     * Checks a listener's bind addresses. May block to resolve host names.
      *
-     * @param users whether there is any user
-     * @return null, or a refusal that names the line to change
+     * @param users whether at least one user exists
+     * @return null if they are allowed, or a refusal that names the line to change
      */
     public static @Nullable Refusal check(
             BrokerConfig config, ListenerConfig listener, boolean users) {
@@ -47,7 +47,9 @@ public final class ListenerGuard {
             }
         } catch (UnknownHostException e) {
             return refused(
-                    listener, address, "is no address of this machine and no name that resolves");
+                    listener,
+                    address,
+                    "is neither a valid IP address nor a host name that resolves");
         }
         if (config.anonymous()) {
             return refused(

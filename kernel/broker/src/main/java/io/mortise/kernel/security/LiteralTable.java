@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
- * From names to sets of operations; looks up a part of a name without cutting it out. Immutable.
+ * Maps names to bit sets of operations, and can look up a prefix of a string without allocating a
+ * substring. Immutable.
  */
 final class LiteralTable {
     private final @Nullable String[] names;
@@ -30,7 +31,8 @@ final class LiteralTable {
     }
 
     /**
-     * The operations of the first {@code length} characters of {@code name}; 0 if there are none.
+     * Returns the operations for the first {@code length} characters of {@code name}, or 0 if there
+     * is no entry.
      */
     int find(String name, int length) {
         int slot = hash(name, length) & (names.length - 1);

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Who is logged in to the administration, and the one-time tokens that have not been used. In
- * memory only, and by the hash of each token. Any thread; nothing blocks.
+ * The login sessions of the admin API, and the unused one-time tokens. Both are held only in
+ * memory, keyed by the hash of the token. Thread-safe; never blocks.
  */
 public final class LoginSessions {
     static final Duration IDLE = Duration.ofMinutes(30);
@@ -31,9 +31,9 @@ public final class LoginSessions {
     private static final int MOST_ONE_TIME_TOKENS = 32;
 
     /**
-     * A secret that was just made.
+     * A newly created secret.
      *
-     * @param expiresMillis since 1970
+     * @param expiresMillis the expiry time in epoch milliseconds
      */
     public record Token(String secret, long expiresMillis) {
         @Override
@@ -43,10 +43,10 @@ public final class LoginSessions {
     }
 
     /**
-     * A session.
+     * A login session.
      *
-     * @param id names it; lets nobody in
-     * @param expiresMillis since 1970: when it ends although it is used
+     * @param id identifies the session, but cannot be used to authenticate
+     * @param expiresMillis when the session ends even if it is in use, in epoch milliseconds
      */
     public record Session(String id, Principal principal, long expiresMillis) {}
 
@@ -59,20 +59,22 @@ public final class LoginSessions {
     private final Clock clock;
     private final RandomGenerator random;
 
-    /** The one that was used longest ago first. */
+    /** Ordered from least to most recently used. */
     private final LinkedHashMap<String, Kept> sessions = new LinkedHashMap<>();
 
     private final LinkedHashMap<String, Long> oneTimeEndNanos = new LinkedHashMap<>();
 
     /**
-     * @param random secure
+     * Creates an empty store.
+     *
+     * @param random a secure generator
      */
     public LoginSessions(Clock clock, RandomGenerator random) {
         this.clock = clock;
         this.random = random;
     }
 
-    /** Makes a token that {@link #redeem} takes once. */
+    /** Creates a token that {@link #redeem} accepts once. */
     public synchronized Token oneTimeToken() {
         String secret = secret();
         oneTimeEndNanos.put(
@@ -83,16 +85,17 @@ public final class LoginSessions {
         return new Token(secret, clock.wallMillis() + ONE_TIME_TOKEN.toMillis());
     }
 
-    /** Whether this is a one-time token that is still good; it is no more afterwards. */
+    /** Consumes a one-time token, and returns true if it was valid. */
     public synchronized boolean redeem(String secret) {
         Long end = oneTimeEndNanos.remove(hash(secret.getBytes(UTF_8)));
         return end != null && clock.nanoTime() - end < 0;
     }
 
     /**
-     * Begins a session. Where there are too many, the one that was used longest ago ends.
+     * Opens a session. If there are too many, ends the least recently used one.
      *
-     * @param lifeMillis of the credential that was shown, which the session does not outlive
+     * @param lifeMillis the remaining lifetime of the presented credential, which the session does
+     *     not outlive
      */
     public synchronized Token open(Principal principal, long lifeMillis) {
         long now = clock.nanoTime();
@@ -117,7 +120,10 @@ public final class LoginSessions {
         return new Token(secret, session.expiresMillis());
     }
 
-    /** The session of that secret, which is in use now; null if there is none, or no more. */
+    /**
+     * Returns the session of a secret and resets its idle time. Returns null if it is unknown or
+     * has expired.
+     */
     public synchronized @Nullable Session use(byte[] secret) {
         Kept kept = sessions.remove(hash(secret));
         long now = clock.nanoTime();
@@ -128,7 +134,7 @@ public final class LoginSessions {
         return kept.session();
     }
 
-    /** The session of that id, or null. */
+    /** Returns the session with this id, or null. */
     public synchronized @Nullable Session find(String id) {
         Kept kept = sessions.get(id);
         return kept == null ? null : kept.session();

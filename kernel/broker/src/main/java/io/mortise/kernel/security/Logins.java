@@ -31,20 +31,25 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Has the chain judge what clients show: at once where that is quick, in its turn where it keeps a
- * processor busy, and not again within minutes where it was right. Any thread.
+ * Authenticates credentials with the authenticator chain. Cheap checks run immediately,
+ * CPU-intensive checks are queued, and successful results are cached for a few minutes.
+ * Thread-safe.
  */
 final class Logins {
     private static final int MAX_WAITING = 10_000;
     private static final int MAX_REMEMBERED = 10_000;
     private static final Verdict FAILED =
-            deny(Reason.INTERNAL_ERROR, "the credentials could not be judged; see the log");
-    private static final Verdict GONE = deny(Reason.NOT_READY, "the client has gone");
+            deny(
+                    Reason.INTERNAL_ERROR,
+                    "the credentials could not be verified; see the broker's log");
+    private static final Verdict GONE = deny(Reason.NOT_READY, "the client has disconnected");
 
-    /** Hears who was let in. */
+    /** Notified of each login that the chain accepts. */
     interface Welcome {
         /**
-         * @param changesBefore {@link VerifiedCredentials#changes} as of before that was judged
+         * Called with the accepted principal.
+         *
+         * @param changesBefore the value of {@link VerifiedCredentials#changes} before the check
          */
         void accepted(Principal principal, long changesBefore);
     }
@@ -64,8 +69,10 @@ final class Logins {
     private final Counter refused;
 
     /**
-     * @param anonymous whether clients without credentials are let in
-     * @param random secure: it makes the key of what is remembered
+     * Creates the service.
+     *
+     * @param anonymous whether clients without credentials are accepted
+     * @param random a secure generator for the key of the credential cache
      */
     Logins(
             Metadata metadata,
@@ -93,7 +100,7 @@ final class Logins {
     }
 
     private static Counter authentications(Metrics metrics, String outcome) {
-        String help = "Clients that showed credentials, by what became of it";
+        String help = "Authentication attempts with credentials, by outcome";
         return metrics.counter("mortise_security_authentications_total", help, "outcome", outcome);
     }
 
@@ -131,7 +138,10 @@ final class Logins {
         return verdict;
     }
 
-    /** Looks where it is told: who is removed from then on is told to listeners. */
+    /**
+     * Accepts a user by name alone. The lookup runs on the callback's executor, so that any later
+     * removal reaches the revocation listeners.
+     */
     void identify(String name, Executor executor, AuthenticationCallback callback) {
         executor.execute(
                 () -> {
@@ -148,10 +158,11 @@ final class Logins {
     }
 
     /**
-     * Concludes a login that needs no authenticator.
+     * Completes a login that needs no authenticator.
      *
-     * @param judge quick; runs where the client is told, so who changes later is told to listeners
-     * @param told what the client hears of a refusal, whose own message is for the log
+     * @param judge a quick check; it runs on the callback's executor, so that any later change of
+     *     the user reaches the revocation listeners
+     * @param told the refusal that the client receives; the actual reason is only logged
      */
     void settle(
             Credentials claimed,
@@ -172,7 +183,7 @@ final class Logins {
                 });
     }
 
-    /** Counts and logs it; after many wrong credentials from one address the answer waits. */
+    /** Counts and logs a refusal. Delays the response after many failed logins from one address. */
     private void refuse(Credentials shown, Refusal refusal, Executor executor, Runnable tell) {
         refused.add(1);
         logRefusal(shown, refusal);
@@ -189,7 +200,7 @@ final class Logins {
         try {
             executor.execute(task);
         } catch (RejectedExecutionException ended) {
-            // The protocol was stopped meanwhile, and the client's connection with it.
+            // The protocol has been stopped, which closed the client's connection.
         }
     }
 
@@ -210,8 +221,8 @@ final class Logins {
             String name = credentials.username();
             log.warn(
                     "login " + FailedLogins.network(credentials.remote().getAddress()),
-                    "{} client at {} with the user name '{}' is refused: {}. Further ones of this"
-                            + " address are not logged for a minute.",
+                    "{} client at {} with the user name '{}' is refused: {}. Further refusals for"
+                            + " this address are not logged for a minute.",
                     credentials.protocol(),
                     credentials.remote(),
                     name == null ? "" : name,
@@ -219,7 +230,7 @@ final class Logins {
         }
     }
 
-    /** What one client has shown, on its way through the chain. On one thread after the other. */
+    /** One login attempt as it passes through the chain. Used by one thread at a time. */
     private final class Attempt {
         private final Credentials credentials;
         private final ByteBuffer mac;
@@ -242,7 +253,10 @@ final class Logins {
             this.callback = callback;
         }
 
-        /** Looks again where it is told: who is forgotten later is told to listeners. */
+        /**
+         * Checks the cache again on the callback's executor, so that any later revocation reaches
+         * the listeners.
+         */
         void recognize() {
             Principal known = remembered.find(mac);
             if (known == null) {
@@ -256,7 +270,10 @@ final class Logins {
         void queue() {
             if (waiting.incrementAndGet() > MAX_WAITING) {
                 waiting.decrementAndGet();
-                Verdict busy = deny(Reason.BUSY, MAX_WAITING + " clients wait to be authenticated");
+                Verdict busy =
+                        deny(
+                                Reason.BUSY,
+                                MAX_WAITING + " clients are already waiting to be authenticated");
                 answer(executor, () -> tell(callback, busy));
             } else {
                 scheduler.execute(() -> step(this::begin));
@@ -264,7 +281,9 @@ final class Logins {
         }
 
         /**
-         * @param work a verdict, or null if it goes on elsewhere
+         * Runs one step, and completes the attempt if it yields a verdict or throws.
+         *
+         * @param work returns a verdict, or null if the attempt continues on another thread
          */
         private void step(Supplier<@Nullable Verdict> work) {
             Verdict verdict = FAILED;
@@ -291,7 +310,7 @@ final class Logins {
                             "no authenticator is started, so no credentials can be verified");
         }
 
-        /** What is judged from here on is judged by this. */
+        /** Records the metadata and cache version on which the following checks are based. */
         private void look() {
             changes = remembered.changes();
             judgedBy = metadata.image();
@@ -323,7 +342,8 @@ final class Logins {
         }
 
         /**
-         * Many devices send a name that somebody once gave them, or that all of their kind have.
+         * Handles credentials that no authenticator recognized. An unknown name may count as
+         * anonymous, because many devices send a leftover or factory-default user name.
          */
         private Verdict unknown() {
             String name = credentials.username();
@@ -358,8 +378,8 @@ final class Logins {
         }
 
         /**
-         * Whether the user is still as it was judged, or still unknown; who changes from now on is
-         * told to listeners.
+         * Returns true if the user is unchanged since the check, or still unknown. Later changes
+         * reach the revocation listeners.
          */
         private boolean stillHolds(Principal principal) {
             String name = principal.anonymous() ? credentials.username() : principal.name();

@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** The users in the metadata. */
+/** The {@link UserStore} backed by the metadata. */
 public final class MetadataUsers implements UserStore {
     private static final int MAX_NAME_LENGTH = 255;
     private static final int MAX_CREDENTIAL_LENGTH = 4_096;
@@ -85,8 +85,8 @@ public final class MetadataUsers implements UserStore {
     }
 
     /**
-     * Names are shown, put into rules and sent by protocols: no control characters, none of the
-     * rules' own signs.
+     * Validates a user. Names are displayed, used in rules and sent by protocols, so they must not
+     * contain control characters or whitespace, or be a name that rules reserve.
      */
     private static void check(StoredUser user) {
         String name = user.name();
@@ -101,9 +101,9 @@ public final class MetadataUsers implements UserStore {
                     Reason.INVALID_REQUEST,
                     "user name '"
                             + name
-                            + "' is not 1 to "
+                            + "' must have 1 to "
                             + MAX_NAME_LENGTH
-                            + " characters without spaces, or is '*' or 'ANONYMOUS'");
+                            + " characters without spaces, and must not be '*' or 'ANONYMOUS'");
         }
         if (user.credential().length() > MAX_CREDENTIAL_LENGTH) {
             throw new RefusedException(
@@ -148,7 +148,7 @@ public final class MetadataUsers implements UserStore {
                 case UserPut put -> listener.changed(new TenantId(put.tenant()), put.name());
                 case UserRemoved removed ->
                         listener.changed(new TenantId(removed.tenant()), removed.name());
-                default -> {} // not about users
+                default -> {} // unrelated to users
             }
         }
     }

@@ -4,7 +4,7 @@ package io.mortise.kernel.security;
 
 import io.mortise.spi.security.Operation;
 
-/** Operations as bits. */
+/** Represents sets of operations as bit masks. */
 final class Operations {
     private static final int ALL = -1;
 
@@ -14,12 +14,15 @@ final class Operations {
         return 1 << operation.ordinal();
     }
 
-    /** What a rule that denies {@code operation} denies. */
+    /** Returns the operations that a deny rule for {@code operation} covers. */
     static int denied(Operation operation) {
         return operation == Operation.ALL ? ALL : bit(operation);
     }
 
-    /** What a rule that allows {@code operation} allows; Kafka's implications (KIP-11). */
+    /**
+     * Returns the operations that an allow rule for {@code operation} covers, including those that
+     * it implies in Kafka (KIP-11).
+     */
     static int allowed(Operation operation) {
         return switch (operation) {
             case ALL -> ALL;

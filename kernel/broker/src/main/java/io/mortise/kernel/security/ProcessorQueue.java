@@ -9,9 +9,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Work that keeps a processor busy, such as slow hashes: little of it at once, the rest waits,
- * lower ranks first and equal ones in order. Each task has a thread of its own, so that what a
- * plugin leaves in thread locals dies with it. Any thread.
+ * Runs CPU-intensive tasks, such as slow hashes, with limited concurrency. Waiting tasks run lowest
+ * rank first, and in submission order within a rank. Each task gets its own thread, so that a
+ * plugin's thread-local values do not outlive it. Thread-safe.
  */
 final class ProcessorQueue {
     private record Waiting(int rank, long number, Runnable task) {}
@@ -25,14 +25,16 @@ final class ProcessorQueue {
     private int running;
 
     /**
-     * @param threads runs each task on a thread that may be kept busy
+     * Creates a queue.
+     *
+     * @param threads runs each task on a thread that is suitable for CPU-intensive work
      */
     ProcessorQueue(Executor threads, int atOnce) {
         this.threads = threads;
         this.atOnce = atOnce;
     }
 
-    /** Runs a task when its turn has come. */
+    /** Runs a task, or queues it if the concurrency limit is reached. */
     void execute(int rank, Runnable task) {
         synchronized (this) {
             Waiting it = new Waiting(rank, count++, task);
@@ -45,7 +47,7 @@ final class ProcessorQueue {
         start(task);
     }
 
-    /** Runs it before all that waits, and waits for what it returns. */
+    /** Runs a task ahead of all waiting tasks, and blocks for its result. */
     <T> T call(Supplier<T> task) {
         CompletableFuture<T> done = new CompletableFuture<>();
         execute(

@@ -31,13 +31,14 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Logins in which the client proves that it knows a secret without showing it: SCRAM, and signed
- * requests. A check is a few HMACs, so it runs where the client is told. Any thread.
+ * Handles logins in which the client proves that it knows a secret without sending it: SCRAM and
+ * signed requests. A check takes only a few HMACs, so it runs on the callback's executor.
+ * Thread-safe.
  */
 final class Proofs {
     private static final String SIGNATURE = "HmacSHA1";
 
-    // One text for every failure: it does not tell which names exist.
+    // Every failure gets the same message, so that it does not reveal which names exist.
     private static final Refusal WRONG_PASSWORD =
             new Refusal(Reason.BAD_CREDENTIALS, "user name or password is wrong");
     private static final Refusal WRONG_SIGNATURE =
@@ -51,7 +52,9 @@ final class Proofs {
     private final DecoyScramKeys decoys = new DecoyScramKeys();
 
     /**
-     * @param anonymous whether clients without credentials are let in
+     * Creates the service.
+     *
+     * @param anonymous whether clients without credentials are accepted
      */
     Proofs(Metadata metadata, AuthenticatorChain chain, Logins logins, boolean anonymous) {
         this.metadata = metadata;
@@ -86,7 +89,9 @@ final class Proofs {
         if (stored == null) {
             return anonymous ? Verdict.accept(Principal.ANONYMOUS) : deny("there is no such user");
         } else if (!accepted()) {
-            return deny("no authenticator of the broker's users is started (auth-builtin is one)");
+            return deny(
+                    "no authenticator for the broker's own users is running; start one, such as"
+                            + " auth-builtin");
         } else if (stored.signingSecret() == null) {
             return deny("the user has no signing secret (mortise user signing-secret)");
         }
@@ -153,7 +158,10 @@ final class Proofs {
                     claimed, () -> judge(authMessage, proof), WRONG_PASSWORD, executor, callback);
         }
 
-        /** By the keys of now: the password may have changed since the salt was told. */
+        /**
+         * Checks the proof against the current keys, because the password may have changed since
+         * the salt was sent.
+         */
         private Verdict judge(byte[] authMessage, byte[] proof) {
             StoredCredential stored = stored(user(claimed));
             if (stored == null) {
@@ -181,7 +189,7 @@ final class Proofs {
         }
     }
 
-    /** Looks its user up again only when some user has changed. */
+    /** A user's signing key, which is looked up again only when the user table has changed. */
     private final class Key implements SigningKey {
         private final Principal user;
         private @Nullable Object seen;
@@ -192,7 +200,7 @@ final class Proofs {
         }
 
         @Override
-        @SuppressWarnings("ReferenceEquality") // tables are immutable: the same one has not changed
+        @SuppressWarnings("ReferenceEquality") // Tables are immutable, so identity is enough.
         public boolean verifies(byte[] signature, ByteBuffer... signed) {
             Object table = metadata.image().users();
             if (table != seen) {

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * Tells the operator who is refused: a client once a minute, and no more than {@value #MOST} of
- * them. Any thread.
+ * Logs refusals at a limited rate: each client once a minute, and at most {@value #MOST} clients a
+ * minute. Thread-safe.
  */
 final class RefusalLog {
     private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
@@ -32,15 +32,15 @@ final class RefusalLog {
     }
 
     /**
-     * Logs a refusal, unless the same client was logged within the minute.
+     * Logs a refusal, unless the same client was logged in the current minute.
      *
-     * @param client what tells it from others
-     * @param text with a place for each of {@code values}, which come from clients
+     * @param client a key that identifies the client
+     * @param text the message, with a placeholder for each of {@code values}, which are untrusted
      */
     void warn(String client, String text, Object... values) {
         if (isNew(client)) {
             Object[] printable = new Object[values.length];
-            for (int i = 0; i < values.length; i++) { // no forged lines
+            for (int i = 0; i < values.length; i++) { // Prevents forged log lines.
                 printable[i] = CONTROL.matcher(String.valueOf(values[i])).replaceAll("?");
             }
             LOG.warn(text, printable);

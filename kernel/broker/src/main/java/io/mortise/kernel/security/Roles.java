@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Reads users' roles off the rules, and changes them. Any thread. */
+/** Derives users' roles from the access rules, and assigns roles. Thread-safe. */
 public final class Roles {
     private final AccessRules rules;
 
@@ -20,17 +20,17 @@ public final class Roles {
         this.rules = rules;
     }
 
-    /** The highest role of which the user has every rule; null if of none. */
+    /** Returns the highest role whose rules the user all has, or null if there is none. */
     public @Nullable Role of(TenantId tenant, String user) {
         List<Role> held = held(tenant, user);
         return held.isEmpty() ? null : held.getLast();
     }
 
     /**
-     * Replaces a user's role in one change; its other rules stay.
+     * Replaces a user's role atomically, and keeps the user's other rules.
      *
-     * @param role null for none
-     * @throws IllegalArgumentException as {@link Role#rules}
+     * @param role the new role, or null for none
+     * @throws IllegalArgumentException as {@link Role#rules} does
      */
     public CompletionStage<Void> give(TenantId tenant, String user, @Nullable Role role) {
         List<AccessRule> earlier =

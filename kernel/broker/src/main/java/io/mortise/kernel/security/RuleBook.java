@@ -19,11 +19,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** All rules as of one image, compiled for checking. Immutable; a check allocates nothing. */
+/**
+ * The rules of one metadata image, compiled for fast checks. Immutable. See {@link RuleMatcher} for
+ * the few checks that allocate.
+ */
 final class RuleBook {
     private static final int TYPES = ResourceType.values().length;
 
-    /** The rules of one principal name; both arrays by the ordinal of the resource type. */
+    /**
+     * The rules of one principal name. Both arrays are indexed by the ordinal of the resource type.
+     */
     private record Page(RuleMatcher[] deny, RuleMatcher[] allow) {
         boolean denies(int type, int operation, String host, @Nullable Client client, String name) {
             return deny[type].matches(operation, host, client, name);
@@ -78,13 +83,15 @@ final class RuleBook {
         return matchers;
     }
 
-    /** Whether a rule speaks of clients' ids. */
+    /** Returns true if any rule refers to the client id. */
     boolean knowsIds() {
         return knowsIds;
     }
 
     /**
-     * @param client null if it has no id
+     * Returns true if the rules allow the operation.
+     *
+     * @param client null if there is no client id
      */
     boolean allowed(
             Principal principal,

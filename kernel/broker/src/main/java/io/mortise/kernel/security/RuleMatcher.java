@@ -19,16 +19,18 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The rules of one effect, one principal and one resource type, compiled. A literal name of a topic
- * covers the addresses below it. Checks allocate nothing, but those by regular expression and by
- * host. Immutable.
+ * The compiled rules of one effect, principal and resource type. A literal topic name also covers
+ * the addresses below it. Checks do not allocate, except those by regular expression or by host.
+ * Immutable.
  */
 final class RuleMatcher {
     static final RuleMatcher NONE = new RuleMatcher(List.of());
 
     /**
-     * @param hosts null if {@code host} is no address and no network
-     * @param regex of {@link PatternType#REGEX}, and null otherwise
+     * A rule that needs more than a lookup by name.
+     *
+     * @param hosts null if {@code host} is neither an address nor a network
+     * @param regex the compiled pattern for {@link PatternType#REGEX}, otherwise null
      */
     private record Pattern(
             String host,
@@ -52,7 +54,7 @@ final class RuleMatcher {
 
     private static final String ANY = "*";
 
-    /** Their names have no levels: a slash in one is a character like any other. */
+    /** The resource types whose names have no levels, so that a slash is an ordinary character. */
     private static final Set<ResourceType> FLAT =
             Set.of(ResourceType.GROUP, ResourceType.TRANSACTION);
 
@@ -131,7 +133,9 @@ final class RuleMatcher {
         };
     }
 
-    /** MQTT 5.0, 4.7.1: level by level; {@code #} also matches its parent. */
+    /**
+     * Matches a topic filter level by level; {@code #} also matches its parent (MQTT 5.0, 4.7.1).
+     */
     static boolean matchesFilter(String filter, String name) {
         int f = 0;
         int n = 0;

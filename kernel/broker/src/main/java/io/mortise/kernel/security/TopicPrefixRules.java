@@ -12,9 +12,9 @@ import io.mortise.spi.security.ResourceType;
 import java.util.Set;
 
 /**
- * Judges a request for all topics whose names have a prefix, future ones included. One rule must
- * allow them all and none may deny any; in doubt the answer is no. Scans all rules: for
- * administration only.
+ * Authorizes an operation on all topics with a name prefix, including future ones. A single rule
+ * must allow all of them, and no rule may deny any; doubtful cases are denied. Scans all rules, so
+ * it is meant only for administrative requests.
  */
 final class TopicPrefixRules {
     private static final String ANY = "*";

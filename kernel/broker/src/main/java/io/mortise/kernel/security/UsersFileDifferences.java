@@ -34,13 +34,15 @@ final class UsersFileDifferences {
         SAME,
         DIFFERENT,
 
-        /** The stored form is an authenticator's own, which the kernel cannot check. */
+        /** The stored form is specific to an authenticator, so the kernel cannot check it. */
         UNKNOWN
     }
 
     /**
+     * Creates a comparison.
+     *
      * @param administrator the user that the environment defines, or null. That user and its rules
-     *     are no difference.
+     *     are not reported as differences.
      */
     UsersFileDifferences(
             UsersFile file,

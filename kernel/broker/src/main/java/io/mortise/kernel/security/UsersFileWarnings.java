@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Tells an administrator that users.yaml will undo a change at the next start. Each method is
- * called after the change, may read the file, and returns null if the change lasts.
+ * Builds the warnings that users.yaml will undo a change at the next start. Each method is called
+ * after the change, may read the file, and returns null if the change is permanent.
  */
 public final class UsersFileWarnings {
     private static final String AUTHORITATIVE =
@@ -59,7 +59,7 @@ public final class UsersFileWarnings {
                 : definitionsWarning;
     }
 
-    /** For a new user, or a new password, signing secret or role. */
+    /** Returns the warning for a new user, or for a new password, signing secret or role. */
     public @Nullable String userChanged(TenantId tenant, String name, boolean roleChanged) {
         if (mode == UsersFileMode.AUTHORITATIVE) {
             return AUTHORITATIVE;

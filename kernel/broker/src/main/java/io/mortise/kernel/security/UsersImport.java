@@ -190,7 +190,7 @@ public final class UsersImport {
         return tenant.equals(TenantId.DEFAULT) ? "" : " of tenant '" + tenant.name() + "'";
     }
 
-    /** With the file's signing secret, unless it has one. */
+    /** Adds the file's signing secret to a credential that has none. */
     private static @Nullable StoredCredential signing(
             @Nullable StoredCredential now, NewUser user) {
         return now == null || now.signingSecret() != null
@@ -206,7 +206,9 @@ public final class UsersImport {
         return new StoredUser(user.tenant(), user.name(), stored.text());
     }
 
-    /** As it is stored; empty for a user who only signs. */
+    /**
+     * Returns the password's stored form, or an empty string for a user with only a signing secret.
+     */
     private String password(NewUser user) {
         String credential = user.credential();
         String password = user.password();
@@ -220,8 +222,8 @@ public final class UsersImport {
                     Reason.NOT_READY,
                     "the password of user '"
                             + user.name()
-                            + "' cannot be kept: no authenticator that keeps"
-                            + " passwords is started (auth-builtin does)");
+                            + "' cannot be stored: no authenticator that stores passwords is"
+                            + " running; start one, such as auth-builtin");
         }
         return credential;
     }

@@ -21,9 +21,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Remembers for some minutes that credentials were verified, as a MAC under a key that lives as
- * long as this process: a client that reconnects costs no slow hash, and what is remembered reveals
- * no password. Any thread.
+ * Caches verified credentials for a few minutes, so that a reconnecting client needs no slow hash.
+ * Entries are MACs under a key that exists only in this process, so the cache reveals no password.
+ * Thread-safe.
  */
 final class VerifiedCredentials {
     private static final String ALGORITHM = "HmacSHA256";
@@ -45,7 +45,10 @@ final class VerifiedCredentials {
         this.key = new SecretKeySpec(secret, ALGORITHM);
     }
 
-    /** Everything that an authenticator may judge by, but the port. */
+    /**
+     * Returns the MAC of every field on which an authenticator may base its verdict, except the
+     * remote port.
+     */
     ByteBuffer mac(Credentials credentials) {
         ByteArrayOutputStream shown = new ByteArrayOutputStream();
         append(shown, text(credentials.username()));
@@ -56,7 +59,10 @@ final class VerifiedCredentials {
         return ByteBuffer.wrap(mac(shown));
     }
 
-    /** Of a name alone; never that of any credentials, which have more fields. */
+    /**
+     * Returns the MAC of a name alone. It cannot equal a MAC of credentials, which have more
+     * fields.
+     */
     byte[] mac(String name) {
         ByteArrayOutputStream shown = new ByteArrayOutputStream();
         append(shown, text(name));
@@ -98,15 +104,17 @@ final class VerifiedCredentials {
     }
 
     /**
-     * Goes up whenever something is forgotten: what was verified before must not be remembered
-     * after.
+     * Returns a counter that increases with every invalidation. A result that was verified before
+     * an invalidation must not be cached after it.
      */
     synchronized long changes() {
         return changes;
     }
 
     /**
-     * @param changesBefore {@link #changes} as of before the verification began
+     * Caches a result, unless the cache was invalidated during the verification.
+     *
+     * @param changesBefore the value of {@link #changes} before the verification began
      */
     synchronized void remember(ByteBuffer mac, Principal principal, long changesBefore) {
         if (changes != changesBefore) {

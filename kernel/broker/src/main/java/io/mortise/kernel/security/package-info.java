@@ -1,17 +1,17 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who a client is and what it may do: the chain of authenticators, users and rules in the metadata,
- * and their evaluation.
+ * Authentication and authorization: the authenticator chain, the users and rules in the metadata,
+ * and the evaluation of rules.
  *
  * <p>Imports {@code config}, {@code metadata}, {@code runtime}.
  *
  * <ul>
- *   <li>A rule that denies wins; without any user or rule everything is allowed ({@code
+ *   <li>A deny rule takes precedence; without any user or rule everything is allowed ({@code
  *       RuleChecksTest}).
- *   <li>A user who is removed or gets another password has no connection left ({@code LoginsTest},
+ *   <li>Removing a user or changing its password closes all of its connections ({@code LoginsTest},
  *       {@code AccessTest}).
- *   <li>Wrong passwords hold up nobody else ({@code LoginsTest}, {@code ProcessorQueueTest}).
+ *   <li>Failed logins do not delay other clients ({@code LoginsTest}, {@code ProcessorQueueTest}).
  * </ul>
  */
 @NullMarked

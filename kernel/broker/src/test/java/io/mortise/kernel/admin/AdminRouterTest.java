@@ -221,9 +221,9 @@ final class AdminRouterTest {
     @Test
     void refusesWhatItDoesNotUnderstand() throws Exception {
         refused(400, "POST", "/topics", "{'name':'t','config':{}}", "did you mean 'configs'?");
-        refused(400, "POST", "/topics", "{'name':5}", "'name' must be a text");
+        refused(400, "POST", "/topics", "{'name':5}", "'name' must be a string");
         refused(400, "POST", "/topics", "{}", "'name' is missing");
-        refused(400, "POST", "/topics", "nonsense", "no JSON");
+        refused(400, "POST", "/topics", "nonsense", "not valid JSON");
         refused(400, "POST", "/topics", "[]", "JSON object");
         refused(
                 400,
@@ -272,7 +272,7 @@ final class AdminRouterTest {
         JsonNode made = call(200, "PUT", "/users/ann", "{'generate':true}");
         assertThat(made.toString())
                 .isEqualTo("{\"name\":\"ann\",\"secret\":\"made\",\"first\":false}");
-        refused(400, "PUT", "/users/ann", "{'generate':true,'password':'p'}", "no two of them");
+        refused(400, "PUT", "/users/ann", "{'generate':true,'password':'p'}", "exactly one of");
         assertThat(call(200, "GET", "/users", "").path("users").toString())
                 .isEqualTo("[{\"name\":\"ann\",\"role\":null}]");
         JsonNode signing = call(200, "PUT", "/users/ann", "{'generateSigningSecret':true}");
@@ -284,7 +284,7 @@ final class AdminRouterTest {
         assertThat(call(200, "GET", "/users", "").toString()).doesNotContain("signs");
         refused(404, "PUT", "/users/bob", "{'signingSecret':null}", "no user 'bob'");
         refused(400, "PUT", "/users/ann", "{'signingSecret':''}", "1 to 256 characters");
-        refused(400, "PUT", "/users/ann", "{}", "'password' or a 'credential'");
+        refused(400, "PUT", "/users/ann", "{}", "one of 'password', 'credential' and");
         JsonNode rule =
                 call(
                         200,

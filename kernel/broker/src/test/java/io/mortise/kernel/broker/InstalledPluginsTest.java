@@ -78,8 +78,8 @@ class InstalledPluginsTest {
         assertThatThrownBy(() -> broker.install(EchoBundles.echo("echo", "1.0.0")))
                 .isInstanceOf(RefusedException.class)
                 .hasMessageEndingWith(
-                        "plugin 'echo' is not installed, because the metadata did not take it: no"
-                                + " majority; repeat the command");
+                        "plugin 'echo' is not installed, because the change could not be stored in"
+                                + " the metadata: no majority; repeat the command");
         assertThat(shown()).isEmpty();
         assertThat(bundles()).hasSize(1); // written, not committed: as after a crash
 
@@ -153,7 +153,8 @@ class InstalledPluginsTest {
                         "plugin 'echo' 1.0.0 cannot run: data/plugins holds no bundle with the"
                                 + " hash "
                                 + hash(bytes)
-                                + "; bring it with: mortise plugin upgrade FILE, or uninstall it");
+                                + "; reinstall it with 'mortise plugin upgrade FILE', or uninstall"
+                                + " it");
         assertThat(broker.host.status("other").state()).isEqualTo(PluginState.ACTIVE);
         assertThat(broker.host.doctor()).containsExactly(status.reason());
 
@@ -176,7 +177,8 @@ class InstalledPluginsTest {
         assertThat(broker.host.status("echo").state()).isEqualTo(PluginState.FAILED);
         assertThat(broker.host.status("echo").reason())
                 .contains("data/plugins/" + name + " has the hash " + hash(others))
-                .contains("installed was " + hash(bytes) + ": it was changed since");
+                .contains(
+                        "installed with the hash " + hash(bytes) + ": the file has been modified");
         assertThat(broker.host.uninstall("echo").note()).isNull();
         assertThat(bundles()).isEmpty();
     }

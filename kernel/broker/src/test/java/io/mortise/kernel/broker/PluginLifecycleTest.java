@@ -102,7 +102,7 @@ class PluginLifecycleTest {
         }
         assertThatThrownBy(() -> broker.upgrade(EchoBundles.throwing("echo", "3.0.0").exclusive()))
                 .hasMessageContaining("no flux")
-                .hasMessageContaining("2.0.0 goes on serving");
+                .hasMessageContaining("2.0.0 keeps running");
         try (Client client = new Client(port)) {
             assertThat(client.ask('r')).isEqualTo("2.0.0:r");
         }
@@ -115,7 +115,7 @@ class PluginLifecycleTest {
             assertThat(client.ask('a')).isEqualTo("1.0.0:a");
             assertThatThrownBy(() -> broker.upgrade(EchoBundles.throwing("echo", "2.0.0")))
                     .isInstanceOf(RefusedException.class)
-                    .hasMessageContaining("1.0.0 goes on serving");
+                    .hasMessageContaining("1.0.0 keeps running");
             assertThat(client.ask('b')).isEqualTo("1.0.0:b");
         }
         try (Client client = broker.connect("echo")) {
@@ -157,8 +157,7 @@ class PluginLifecycleTest {
         assertRefused(
                 EchoBundles.throwing("echo", "1.0.0"),
                 "plugin 'echo' 1.0.0 did not start: its start threw"
-                        + " java.lang.IllegalStateException: no flux; what it had opened is closed"
-                        + " again",
+                    + " java.lang.IllegalStateException: no flux; its resources have been released",
                 "mortise plugin start echo");
         assertThat(broker.listeners.endpoints()).isEmpty();
         assertThat(HostHarness.threads("mortise-echo-")).isEmpty();
@@ -212,7 +211,7 @@ class PluginLifecycleTest {
         assertRefused(
                 EchoBundles.echo("echo", "1.0.0")
                         .config("{\"volume\": {\"type\": \"integer\", \"default\": 5}}"),
-                "plugins.echo.volumne is no setting of plugin 'echo' 1.0.0; did you mean"
+                "plugins.echo.volumne is not a setting of plugin 'echo' 1.0.0; did you mean"
                         + " 'volume'?");
     }
 

@@ -35,10 +35,9 @@ import java.util.stream.Stream;
 /** Who signed a plugin: checked as it is brought, and again at each start. */
 class SignedPluginsTest {
     private static final String UNFIT =
-            "the signature of the bundle fits none of the keys in conf/keys (acme, zeta): the file"
-                    + " or its signature was changed since it was signed, or its signer is not"
-                    + " trusted here; get both again, or put the signer's public key there as"
-                    + " NAME.pem";
+            "the signature of the bundle matches none of the keys in conf/keys (acme, zeta): the"
+                + " file or its signature was changed after signing, or the signer is not trusted;"
+                + " download both files again, or put the signer's public key there as NAME.pem";
 
     private static final String OPENSSL_PRIVATE =
             "MC4CAQAwBQYDK2VwBCIEIIGCy1tTpdleKOKrytX7v8BHiDcehqY2/kj5Cgo9/GXf";
@@ -124,8 +123,8 @@ class SignedPluginsTest {
         Files.delete(data.resolve("keys/zeta.pem"));
         assertThatThrownBy(() -> broker.install(bundle, signature))
                 .hasMessageEndingWith(
-                        "the bundle is signed, but conf/keys holds no key to check it with: put the"
-                                + " public key of who signed it there as NAME.pem");
+                        "the bundle is signed, but conf/keys has no key to verify it with: put the"
+                                + " signer's public key there as NAME.pem");
         assertThat(broker.install(bundle).signer()).isNull();
     }
 
@@ -149,7 +148,7 @@ class SignedPluginsTest {
         restart(true);
         String unsigned =
                 "the bundle is not signed, and security.requireSignedPlugins is true: get FILE.sig"
-                        + " from who built the plugin and put it beside FILE";
+                        + " from the plugin's author and put it beside FILE";
         assertThatThrownBy(() -> broker.install(bundle)).hasMessageEndingWith(unsigned);
         assertThat(verify(bundle, null)).contains(unsigned);
         assertThat(broker.install(bundle, sign(acme, bundle)).state())
@@ -176,7 +175,7 @@ class SignedPluginsTest {
         restart(false);
         assertThat(broker.host.status("echo").state()).isEqualTo(PluginState.FAILED);
         assertThat(broker.host.status("echo").reason())
-                .contains("fits none of the keys in conf/keys (zeta)");
+                .contains("matches none of the keys in conf/keys (zeta)");
         trust("renamed", acme);
         restart(false);
         assertThat(broker.host.status("echo").signer()).isEqualTo("renamed");

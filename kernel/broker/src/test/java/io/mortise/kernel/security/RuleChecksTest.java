@@ -66,7 +66,7 @@ final class RuleChecksTest extends SecurityFixture {
                                         PatternType.REGEX,
                                         "(",
                                         Operation.READ))
-                .hasMessageContaining("is no regular expression");
+                .hasMessageContaining("is not a valid regular expression");
     }
 
     private record Device(Principal principal, String host, String id) implements Security.Client {}

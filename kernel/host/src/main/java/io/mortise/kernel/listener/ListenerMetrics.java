@@ -19,11 +19,12 @@ final class ListenerMetrics {
         this.overdue =
                 metrics.counter(
                         "mortise_listener_overdue_total",
-                        "Connections closed because their first whole frame did not come in time");
+                        "Connections closed because their first complete frame did not arrive in"
+                                + " time");
         this.stalls =
                 metrics.counter(
                         "mortise_listener_stalls_total",
-                        "Event loops that did not come back for 100 ms");
+                        "Times that an event loop was blocked for 100 ms or longer");
     }
 
     /** Counts connections closed by the first-frame timeout. */
@@ -40,7 +41,7 @@ final class ListenerMetrics {
     Counter refused(String listener) {
         return metrics.counter(
                 "mortise_listener_refused_total",
-                "Connections closed because the listener had maxConnections already, or the heap"
+                "Connections closed because the listener had reached maxConnections or the heap"
                         + " was full",
                 "listener",
                 listener);
@@ -50,7 +51,7 @@ final class ListenerMetrics {
     Registration expiry(String listener, ServerCertificate certificate) {
         return metrics.gauge(
                 "mortise_listener_certificate_expiry_seconds",
-                "When the certificate in use expires, in seconds since 1970",
+                "Expiry time of the listener's certificate in seconds since the Unix epoch",
                 () -> certificate.expires().getEpochSecond(),
                 "listener",
                 listener);

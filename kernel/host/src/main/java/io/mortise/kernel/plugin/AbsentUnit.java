@@ -36,7 +36,7 @@ record AbsentUnit(PluginDescriptor descriptor, String fault) implements PluginUn
                 descriptor.title()
                         + " cannot run: "
                         + fault
-                        + "; bring it with: mortise plugin upgrade FILE, or uninstall it");
+                        + "; reinstall it with 'mortise plugin upgrade FILE', or uninstall it");
     }
 
     @Override

@@ -330,7 +330,7 @@ public final class BundleStore implements AutoCloseable {
                     return judge(entry, file, wanted);
                 }
                 fault =
-                        "data/%s has the hash %s, installed was %s: it was changed since"
+                        "data/%s has the hash %s, but was installed with the hash %s: the file has been modified"
                                 .formatted(file.name(), found, entry.hash());
             }
         }

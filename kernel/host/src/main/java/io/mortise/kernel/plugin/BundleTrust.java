@@ -59,7 +59,7 @@ public final class BundleTrust {
         if (signature == null) {
             if (required) {
                 throw refused(
-                        "%s is not signed, and security.requireSignedPlugins is true: get FILE.sig from who built the plugin and put it beside FILE"
+                        "%s is not signed, and security.requireSignedPlugins is true: get FILE.sig from the plugin's author and put it beside FILE"
                                 .formatted(title(file)));
             }
             return null;
@@ -79,7 +79,7 @@ public final class BundleTrust {
         }
         if (file.size() > MAX_BYTES) {
             throw refused(
-                    "%s has %d bytes; a signature is checked over at most %d: make the bundle smaller"
+                    "%s has %d bytes; the maximum for signature verification is %d: make the bundle smaller"
                             .formatted(title(file), file.size(), MAX_BYTES));
         }
         byte[] message = file.bytes();
@@ -104,9 +104,9 @@ public final class BundleTrust {
 
     private String unknown(BundleFile file, Map<String, PublicKey> trusted) {
         return trusted.isEmpty()
-                ? "%s is signed, but %s holds no key to check it with: put the public key of who signed it there as NAME.pem"
+                ? "%s is signed, but %s has no key to verify it with: put the signer's public key there as NAME.pem"
                         .formatted(title(file), keys.title())
-                : "the signature of %s fits none of the keys in %s (%s): the file or its signature was changed since it was signed, or its signer is not trusted here; get both again, or put the signer's public key there as NAME.pem"
+                : "the signature of %s matches none of the keys in %s (%s): the file or its signature was changed after signing, or the signer is not trusted; download both files again, or put the signer's public key there as NAME.pem"
                         .formatted(title(file), keys.title(), String.join(", ", trusted.keySet()));
     }
 

@@ -261,7 +261,7 @@ public final class PluginHost implements AutoCloseable {
         return new RefusedException(
                 refused.refusal().reason(),
                 what
-                        + ", because the metadata did not take it: "
+                        + ", because the change could not be stored in the metadata: "
                         + refused.refusal().message()
                         + "; repeat the command");
     }

@@ -214,7 +214,7 @@ final class PluginRun {
                     new RefusedException(
                             Reason.INTERNAL_ERROR,
                             startText(descriptor, "its start did not return")
-                                    + " within %d s: it is in %s; what it had opened is closed again; correct the cause, then: mortise plugin start %s"
+                                    + " within %d s: it is in %s; its resources have been released; correct the cause, then: mortise plugin start %s"
                                             .formatted(
                                                     seconds(callNanos),
                                                     stuck.getMessage(),
@@ -224,8 +224,8 @@ final class PluginRun {
                 yield new RefusedException(
                         Reason.INTERNAL_ERROR,
                         startText(descriptor, "its start threw " + failed)
-                                + "; what it had opened is closed again; the stack is in the log;"
-                                + " correct the cause, then: mortise plugin start "
+                                + "; its resources have been released; the stack trace is in the"
+                                + " log; correct the cause, then: mortise plugin start "
                                 + descriptor.id());
             }
         };

@@ -218,7 +218,7 @@ final class PluginSlot {
                     failed.refusal().message()
                             + "; "
                             + unit.descriptor().version()
-                            + " goes on serving");
+                            + " keeps running");
         }
     }
 

@@ -39,7 +39,8 @@ final class SettingsCheck {
         Setting setting = descriptor.config().get(key);
         String line = origin + ": plugins." + descriptor.id() + "." + key;
         if (setting == null) {
-            throw refusal(line + " is no setting of " + descriptor.title() + hint(descriptor, key));
+            throw refusal(
+                    line + " is not a setting of " + descriptor.title() + hint(descriptor, key));
         }
         String value =
                 switch (setting.type()) {

@@ -143,14 +143,14 @@ public final class Directories implements AutoCloseable {
             gauges.add(
                     metrics.gauge(
                             "mortise_partition_directory_online",
-                            "Whether a directory of logs is in service: 1 or 0",
+                            "1 if a log directory is online, otherwise 0",
                             () -> directory.offline() == null ? 1 : 0,
                             "directory",
                             directory.name()));
             gauges.add(
                     metrics.gauge(
                             "mortise_partition_directory_partitions",
-                            "Partitions that a directory keeps",
+                            "Partitions stored in a log directory",
                             () -> forWhom.partitions(directory),
                             "directory",
                             directory.name()));

@@ -33,7 +33,7 @@ final class DamagedRanges {
         found =
                 metrics.counter(
                         "mortise_partition_damaged_ranges_total",
-                        "Ranges of offsets that were found damaged and are refused");
+                        "Offset ranges that were found damaged and cannot be read");
     }
 
     /**

@@ -92,7 +92,7 @@ public final class EngineWriter implements Runnable {
         rounds =
                 metrics.counter(
                         "mortise_partition_rounds_total",
-                        "Rounds of a writer",
+                        "Write rounds of a storage engine's writer",
                         "engine",
                         engineName,
                         "directory",
@@ -100,7 +100,7 @@ public final class EngineWriter implements Runnable {
         writtenBytes =
                 metrics.counter(
                         "mortise_partition_written_bytes_total",
-                        "Bytes of batches handed to an engine",
+                        "Bytes of record batches passed to a storage engine",
                         "engine",
                         engineName,
                         "directory",
@@ -375,8 +375,8 @@ public final class EngineWriter implements Runnable {
         partitionMetrics.failedRounds.add(1);
         disk.failed(cause);
         LOG.error(
-                "Storage engine {} in {}: a write to {} partitions failed; they reopen and refuse"
-                        + " appends until they have recovered",
+                "Storage engine {} in {}: a write to {} partitions failed; these partitions are"
+                        + " reopened and refuse appends until they have recovered",
                 engineName,
                 directory,
                 runCount,

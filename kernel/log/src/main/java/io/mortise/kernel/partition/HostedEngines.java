@@ -156,8 +156,8 @@ final class HostedEngines {
             engine.close();
         } catch (IOException | RuntimeException e) {
             LOG.error(
-                    "Storage engine {} did not close well; it may have to recover its data when it"
-                            + " is next opened",
+                    "Storage engine {} failed to close cleanly; it may have to recover its data"
+                            + " when it is next opened",
                     name,
                     e);
         }

@@ -314,7 +314,9 @@ public final class LogHost implements AutoCloseable {
     }
 
     private static @Nullable Void report(Throwable e) {
-        LOG.error("A partition did not close well; it may need recovery when it is next opened", e);
+        LOG.error(
+                "A partition failed to close cleanly; it may need recovery when it is next opened",
+                e);
         return null;
     }
 

@@ -40,40 +40,43 @@ final class PartitionMetrics implements AutoCloseable {
 
     PartitionMetrics(Metrics metrics, RingMemory memory) {
         appends =
-                metrics.counter("mortise_partition_appends_total", "Appends that got their place");
+                metrics.counter(
+                        "mortise_partition_appends_total", "Appends that were assigned offsets");
         appendedBytes =
                 metrics.counter(
                         "mortise_partition_appended_bytes_total", "Bytes of batches appended");
         duplicates =
                 metrics.counter(
                         "mortise_partition_duplicates_total",
-                        "Batches that an idempotent producer had sent before");
+                        "Duplicate batches from idempotent producers");
         failedRounds =
                 metrics.counter(
                         "mortise_partition_failed_rounds_total",
-                        "Rounds whose write or force failed");
+                        "Write rounds whose write or force failed");
         reopenings =
                 metrics.counter(
-                        "mortise_partition_reopenings_total", "Logs opened again after a failure");
+                        "mortise_partition_reopenings_total", "Logs reopened after a failure");
         lostOffsets =
                 metrics.counter(
                         "mortise_partition_lost_offsets_total",
-                        "Acknowledged offsets that an engine did not find again after a failure");
+                        "Acknowledged offsets that a storage engine could not recover after a"
+                                + " failure");
         overtakenHolds =
                 metrics.counter(
                         "mortise_partition_overtaken_holds_total",
-                        "Readers with a position whose records were let go before they came");
+                        "Times that records were deleted before a reader with a held position had"
+                                + " read them");
         trimmedOffsets =
                 metrics.counter(
                         "mortise_partition_trimmed_offsets_total",
-                        "Offsets that an engine let go to make room, sooner than retention asks");
+                        "Offsets that a storage engine deleted to free space before their retention"
+                                + " ended");
         generations =
                 metrics.counter(
                         "mortise_partition_generations_total",
-                        "Partitions that went on with another storage engine");
+                        "Times that a partition switched to another storage engine");
         compactions =
-                metrics.counter(
-                        "mortise_partition_compactions_total", "Compactions of a log that ended");
+                metrics.counter("mortise_partition_compactions_total", "Completed log compactions");
         compactedBytes =
                 metrics.counter(
                         "mortise_partition_compacted_bytes_total",
@@ -95,7 +98,8 @@ final class PartitionMetrics implements AutoCloseable {
         unwrittenBytes =
                 metrics.gauge(
                         "mortise_partition_unwritten_bytes",
-                        "Sequenced batches that no engine has yet",
+                        "Bytes of batches that have offsets but have not been written to a storage"
+                                + " engine yet",
                         memory::unwrittenBytes);
     }
 

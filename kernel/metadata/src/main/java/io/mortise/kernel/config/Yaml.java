@@ -109,7 +109,7 @@ sealed interface Yaml {
                 message.substring(context < 0 ? 0 : context + 2, place).replaceAll("\\s+", " ");
         String what =
                 problem.contains("(TAB)")
-                        ? "a tab, where YAML allows blanks only"
+                        ? "found a tab, but YAML allows only spaces here"
                         : problem + " (text with one of :{}[]*&@#\\ in it may need 'quotes')";
         return new ConfigException(file + " line " + line + ": " + what);
     }

@@ -199,15 +199,16 @@ public final class Metadata implements AutoCloseable {
 
     /** Registers the metadata gauges, which remain until {@code metrics} is closed. */
     public void meter(Metrics metrics) {
-        metrics.gauge("mortise_metadata_version", "Entries applied", () -> image.version());
+        metrics.gauge(
+                "mortise_metadata_version", "Metadata log entries applied", () -> image.version());
         metrics.gauge("mortise_metadata_topics", "Topics", () -> image.topics().size());
         metrics.gauge(
                 "mortise_metadata_waiting_commands",
-                "Commands that are not decided yet",
+                "Metadata commands that are waiting for their result",
                 commands::waiting);
         metrics.gauge(
                 "mortise_metadata_available",
-                "1: the last change went through; 0: changes are refused",
+                "1 if the last metadata change succeeded, 0 if changes are refused",
                 () -> commands.available() ? 1 : 0);
     }
 

@@ -80,7 +80,11 @@ record TopicConfigs(Map<String, String> own, Map<String, String> defaults) {
         String level = inForce(TopicConfigKey.DURABILITY);
         if (!given.contains(TopicConfigKey.durability(level))) {
             throw TopicConfigKey.DURABILITY.refused(
-                    level, "what the storage engine '" + engine + "' can give: " + names(given));
+                    level,
+                    "the levels that the storage engine '"
+                            + engine
+                            + "' supports: "
+                            + names(given));
         }
     }
 

@@ -174,7 +174,10 @@ final class BrokerConfigTest {
         refused("line 3: a second document begins here", "nodeId: 1", "---", "nodeId: 2");
         assertThat(read("# mine", "---", "nodeId: 1", "---", "...").nodeId()).isEqualTo(1);
         refused("line 2: '*home' is a YAML alias", "eventLoops: &home 1", "nodeId: *home");
-        refused("line 2: a tab, where YAML allows blanks only", "listeners:", "\tmqtt: {}");
+        refused(
+                "line 2: found a tab, but YAML allows only spaces here",
+                "listeners:",
+                "\tmqtt: {}");
         refused("may need 'quotes'", "listeners: {mqtt: {bind: [127.0.0.1, ::1]}}");
         refused(
                 "line 3: 'plugins.x.a.b' is already set above",
@@ -296,7 +299,7 @@ final class BrokerConfigTest {
         usersRefused("rules: [{principal: ann, pattern: x}]", "allowed: User:name, User:*");
         usersRefused(
                 "rules: [{principal: 'User:a', pattern: 'a/#/b', patternType: FILTER}]",
-                "no MQTT topic filter");
+                "not a valid MQTT topic filter");
         usersRefused("rules: [{principle: 'User:a', pattern: x}]", "did you mean");
     }
 

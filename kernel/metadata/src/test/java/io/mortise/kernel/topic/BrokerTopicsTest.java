@@ -229,7 +229,7 @@ final class BrokerTopicsTest {
                 Map.of("storage.engine", "memory"),
                 "'durability'",
                 "'DISK'",
-                "'memory' can give: MEMORY, NONE");
+                "'memory' supports: MEMORY, NONE");
     }
 
     private void refusedConfig(Map<String, String> configs, String... words) {
@@ -256,7 +256,7 @@ final class BrokerTopicsTest {
         refused(
                 topics.alterConfig(topic.id(), Map.of("storage.engine", "memory")),
                 Reason.INVALID_CONFIG,
-                "what the storage engine 'memory' can give");
+                "the levels that the storage engine 'memory' supports");
         assertThat(topic.config("retention.ms")).isEqualTo("77");
     }
 

@@ -100,7 +100,7 @@ public final class TopicDependents {
      */
     private CompletableFuture<String> describe(Topic topic) {
         if (!loaded.getAsBoolean()) {
-            return CompletableFuture.failedFuture(unknown(topic, "they are being loaded"));
+            return CompletableFuture.failedFuture(unknown(topic, "they have not been loaded"));
         }
         var found = CompletableFuture.supplyAsync(() -> find(topic), scheduler::execute);
         Registration timeout =

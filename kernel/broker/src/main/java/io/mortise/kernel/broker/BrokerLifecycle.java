@@ -621,11 +621,16 @@ final class BrokerLifecycle implements AutoCloseable {
                 .thenCompose(done -> sessions.start())
                 .whenComplete(
                         (done, failed) -> {
-                            if (failed != null) {
+                            if (failed == null) {
+                                readiness.sessionsReplayed();
+                            } else {
                                 LOG.error(
-                                        "Failed to recover the stored queues and sessions", failed);
+                                        "Failed to recover the stored queues and sessions. The"
+                                                + " broker stays unready and applies no retention;"
+                                                + " correct the cause and restart it",
+                                        failed);
+                                readiness.replayFailed();
                             }
-                            readiness.sessionsReplayed();
                         });
         return sessions;
     }

@@ -23,6 +23,7 @@ final class Readiness {
     private volatile Supplier<List<Alarm>> alarms = List::of;
     private volatile boolean started;
     private volatile boolean sessionsReplayed;
+    private volatile boolean replayFailed;
     private volatile BooleanSupplier loginPossible = () -> true;
 
     Readiness(PluginHost plugins) {
@@ -34,11 +35,17 @@ final class Readiness {
         started = true;
     }
 
-    /** Called when the replay of the stored sessions has finished or failed. */
+    /** Called when the stored queues and sessions have been replayed. */
     void sessionsReplayed() {
         sessionsReplayed = true;
     }
 
+    /** Called when the stored queues or sessions cannot be replayed. */
+    void replayFailed() {
+        replayFailed = true;
+    }
+
+    /** Returns true once it is known which messages the queues and sessions need. */
     boolean areSessionsReplayed() {
         return sessionsReplayed;
     }
@@ -77,7 +84,7 @@ final class Readiness {
         if (!started) {
             waitingFor.add("the broker is starting or stopping");
         }
-        if (!sessionsReplayed) {
+        if (!sessionsReplayed && !replayFailed) {
             waitingFor.add("stored sessions are being replayed");
         }
         for (String id : plugins.notReady()) {
@@ -105,6 +112,9 @@ final class Readiness {
         var missing = new ArrayList<String>();
         for (String id : failedPlugins) {
             missing.add("plugin '" + id + "' has failed: 'mortise plugin list' shows the cause");
+        }
+        if (replayFailed) {
+            missing.add("the stored queues and sessions cannot be recovered: see the broker's log");
         }
         if (!loginPossible.getAsBoolean()) {
             missing.add("no authenticator runs, so no user can log in: see 'mortise plugin list'");

@@ -4,34 +4,8 @@
 # Documents of 1 KB into MongoDB and MySQL: MQTT, Mortise and its sink beside a Kafka producer, Apache Kafka and Kafka Connect's standalone worker.
 # Brokers and worker have one core, database and load the other. WARMUP_ROWS (300000), then ROWS (150000) a run. Sourced by bench/run.
 warmup_rows=${WARMUP_ROWS:-300000} rows=${ROWS:-150000}
-servers=${MORTISE_TEST_SERVERS:-$HOME/.cache/mortise-test-servers}
-connect_plugins=$root/bench/target/peers/connect
-peer_port=31092 worker_port=31083 database_port=31306
-
-# Each of the two starts its server and sets url and the settings of both sinks, ours and theirs.
-start_mongodb() {
-    taskset -c $loader_cpu "$servers/mongodb/bin/mongod" --port $database_port --bind_ip 127.0.0.1 --dbpath "$work/database" --replSet rs \
-        --wiredTigerCacheSizeGB 4 > "$work/database.log" 2>&1 &
-    database=$!
-    await_line "$work/database.log" 'Waiting for connections'
-    url="mongodb://127.0.0.1:$database_port/?directConnection=true"
-    ours=(plugin=connector-mongodb "connection.uri=$url" database=bench)
-    theirs=(connector.class=com.mongodb.kafka.connect.MongoSinkConnector "connection.uri=$url" database=bench
-        writemodel.strategy=com.mongodb.kafka.connect.sink.writemodel.strategy.InsertOneDefaultStrategy
-        value.converter=org.apache.kafka.connect.storage.StringConverter)
-}
-start_mysql() {
-    local mysqld=("$servers/mysql-server/bin/mysqld" --no-defaults "--user=$(id -un)" "--datadir=$work/database")
-    "${mysqld[@]}" --initialize-insecure > "$work/database.log" 2>&1
-    taskset -c $loader_cpu "${mysqld[@]}" --port=$database_port --bind-address=127.0.0.1 --socket=socket --mysqlx=OFF --skip-log-bin \
-        --innodb-buffer-pool-size=4G --innodb-redo-log-capacity=1G > "$work/database.log" 2>&1 &
-    database=$!
-    await_line "$work/database.log" 'ready for connections'
-    url="jdbc:mysql://127.0.0.1:$database_port/bench?createDatabaseIfNotExist=true&sslMode=DISABLED"
-    ours=(plugin=connector-jdbc "connection.url=$url" connection.user=root pk.mode=record_value pk.fields=id)
-    theirs=(connector.class=io.debezium.connector.jdbc.JdbcSinkConnector "connection.url=$url&rewriteBatchedStatements=true" connection.username=root
-        connection.password= insert.mode=upsert primary.key.mode=record_value primary.key.fields=id batch.size=5000)
-}
+peer_port=31092 worker_port=31083
+source "$root/bench/suites/databases.sh"
 
 start_worker() { # with the options of connect-standalone.sh; sets worker
     printf '%s\n' name=sink topics=theirs "${theirs[@]}" > "$work/kafka/sink.properties"
@@ -57,16 +31,11 @@ carry() { # TOPIC PROTOCOL PORT FROM TO PID OF THE SINK [PID OF ITS BROKER]: one
 
 pipeline() { # DATABASE
     local i key kafka from=0 to=$warmup_rows
-    rm -rf "$work/database"
-    mkdir "$work/database"
-    "start_$1"
-    pids+=("$database")
+    start_database "$1"
     loader io.mortise.bench.PipelineTarget "$url" ours theirs
     start_mortise $broker_cpu
-    install -D -t "$dir/data/connector-jdbc/drivers" "$driver"
     create_topic ours 4 DISK
-    printf '%s\n' name=sink topics=ours "${ours[@]}" > "$dir/sink.properties"
-    MORTISE_DATA=$dir/data "$home/bin/mortise" connector create --config "$dir/sink.properties" >&2
+    create_connector name=sink topics=ours "${ours[@]}"
     bash bench/peers/kafka.sh start "$kafka_libs" "$work/kafka" $peer_port $broker_cpu
     kafka=$(cat "$work/kafka/pid")
     bash bench/peers/kafka.sh tool "$kafka_libs" org.apache.kafka.tools.TopicCommand --bootstrap-server 127.0.0.1:$peer_port --create --topic theirs >&2
@@ -92,13 +61,7 @@ pipeline() { # DATABASE
 connectors() { # DATABASES...
     [ $# -gt 0 ] || set -- mongodb mysql
     local each
-    bash .ci/servers mongodb mysql-server
-    bash .ci/connectors
+    install_databases
     bash bench/peers/kafka.sh fetch "$kafka_libs"
-    mkdir -p "$connect_plugins"/{mongodb,mysql}
-    cp "$servers"/kafka-connect/mongo-kafka-connect-*.jar "$connect_plugins/mongodb"
-    tar -xzf "$servers"/kafka-connect/debezium-connector-jdbc-*.tar.gz -C "$connect_plugins/mysql"
-    driver=$(find "$connect_plugins/mysql" -name 'mysql-connector-j-*.jar')
-    class_path+=:$driver
     for each in "$@"; do pipeline "$each"; done
 }

@@ -2,9 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # This version beside another one, in PAIRS (7) of fresh brokers that take turns in who is first: broker CPU per message of MQTT (QoS 1), Kafka
-# (ProducerPerformance) and AMQP (PerfTest, confirmed), 100 B and less. WARMUP (12) s, then SECONDS_EACH (8) s measured. Sourced by bench/run.
-pairs=${PAIRS:-7} warmup=${WARMUP:-12} seconds=${SECONDS_EACH:-8}
+# (ProducerPerformance) and AMQP (PerfTest, confirmed), 100 B and less. WARMUP (12) s, then SECONDS_EACH (8) s measured.
+# Connectors are measured over ROWS (100000) after as many for the warm-up. Sourced by bench/run.
+pairs=${PAIRS:-7} warmup=${WARMUP:-12} seconds=${SECONDS_EACH:-8} rows=${ROWS:-100000}
 perf_libs=$root/bench/target/peers/perf-test
+source "$root/bench/suites/databases.sh"
 
 cpu_of_mqtt() { # PREFIX [OPTION]
     create_topic "$1" 4 DISK
@@ -44,13 +46,43 @@ cpu_of_queues() { # in one process, by the benchmark of that version's own tree:
     "$JAVA" -XX:+UseSerialGC -Xms256m -Xmx2g -XX:+UseCompactObjectHeaders "${jvm_flags[@]}" -cp "$bench/classes:$(cat "$bench/classpath")" \
         io.mortise.bench.queue.QueueBench "--dir=$work/queue" --part=work --messages=400000 | awk '/^acquired/ {printf "%.3f\n", 1e6 / $NF}' | median
 }
+cpu_of_rows() { # TABLE OPTION OF PipelineFlow...
+    local before flow=(loader io.mortise.bench.PipelineFlow "--database=$url" "--topic=$1" "${@:2}")
+    "${flow[@]}" --from=0 "--to=$rows" > /dev/null
+    before=$(cpu_ms "$pid")
+    "${flow[@]}" "--from=$rows" --to=$((2 * rows)) > /dev/null
+    awk -v a="$before" -v b="$(cpu_ms "$pid")" -v n="$rows" 'BEGIN {printf "%.1f\n", (b - a) * 1000 / n}'
+    kill_pid "$database"
+}
+cpu_of_sink() { # DATABASE TOPIC
+    start_database "$1"
+    loader io.mortise.bench.PipelineTarget "$url" "$2"
+    create_topic "$2" 4 DISK
+    create_connector name=sink "topics=$2" "${ours[@]}"
+    cpu_of_rows "$2" --protocol=mqtt "--port=$mqtt_port"
+}
+cpu_of_mongodb() { cpu_of_sink mongodb "$1"; }
+cpu_of_mysql() { cpu_of_sink mysql "$1"; }
+cpu_of_capture() { # TABLE: change capture from one MySQL table into another
+    start_database mysql --log-bin
+    loader io.mortise.bench.PipelineTarget "$url" "$1"
+    loader io.mortise.bench.PipelineFlow "--database=$url" "--topic=$1" --protocol=sql --from=0 --to=0 > /dev/null
+    install -D -t "$dir/data/connector-debezium/drivers" "$driver"
+    MORTISE_DATA=$dir/data "$home/bin/mortise" plugin install connector-debezium >&2
+    create_topic "source.bench.$1_source" 4 DISK
+    create_connector name=sink "topics=source.bench.$1_source" "table.name.format=$1" auto.evolve=true "${ours[@]}"
+    create_connector name=source plugin=connector-debezium type=mysql database.hostname=127.0.0.1 database.port=$database_port database.user=root \
+        database.server.id=2 "table.include.list=bench.$1_source" unwrap=true
+    cpu_of_rows "$1" --protocol=sql
+}
 
-versions() { # HOME OF THE OTHER VERSION [mqtt | merge | kafka | amqp | queues]...
+versions() { # HOME OF THE OTHER VERSION [mqtt | merge | kafka | amqp | queues | mongodb | mysql | capture]...
     local this=$home other=${1:?the unpacked distribution of another version} protocol i side sides
     shift
     [ $# -gt 0 ] || set -- mqtt kafka amqp
     [[ " $* " != *" kafka "* ]] || bash bench/peers/kafka.sh fetch "$kafka_libs"
     [[ " $* " != *" amqp "* ]] || bash bench/peers/rabbitmq.sh fetch "$perf_libs"
+    [[ ! " $* " =~ \ (mongodb|mysql|capture)\  ]] || install_databases
     export MORTISE_AOT=off
     rm -f "$work"/cpu-*.txt
     for protocol in "$@"; do

@@ -14,6 +14,10 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,10 +25,12 @@ import java.util.concurrent.TimeUnit;
 /**
  * Publishes JSON documents of 1 KB with the ids {@code --from} to {@code --to} (exclusive), by MQTT
  * at QoS 1 or by Kafka with acks=all, and waits until a connector has written each to {@code
- * --database} once.
+ * --database} once. With {@code --protocol=sql} it inserts rows into the table {@code TOPIC_source}
+ * instead, for change capture.
  */
 public final class PipelineFlow {
     private static final int DEVICES = 8;
+    private static final int ROWS_PER_TRANSACTION = 500;
 
     /** Unacknowledged messages of one device. */
     private static final int CREDIT = 100;
@@ -47,10 +53,10 @@ public final class PipelineFlow {
         try (PipelineTarget target =
                 PipelineTarget.open(options.text("database"), options.text("topic"))) {
             long begun = System.nanoTime();
-            if (options.text("protocol").equals("mqtt")) {
-                publish(options);
-            } else {
-                produce(options);
+            switch (options.text("protocol")) {
+                case "mqtt" -> publish(options);
+                case "sql" -> insert(options);
+                default -> produce(options);
             }
             target.await(options.number("to"));
             System.out.printf("RESULT rate=%.0f%n", rows * 1e9 / (System.nanoTime() - begun));
@@ -70,6 +76,34 @@ public final class PipelineFlow {
                 + ",\"note\":\""
                 + NOTE
                 + "\"}";
+    }
+
+    private static void insert(Options options) throws SQLException {
+        String table = options.text("topic") + "_source";
+        try (Connection connection =
+                        DriverManager.getConnection(options.text("database"), "root", "");
+                Statement statement = connection.createStatement()) {
+            statement.execute(
+                    "CREATE TABLE IF NOT EXISTS "
+                            + table
+                            + " (id bigint PRIMARY KEY, device varchar(20), temperature double,"
+                            + " price decimal(10,2), taken datetime(6), note varchar(1000))");
+            int end = options.number("to");
+            for (int first = options.number("from"); first < end; first += ROWS_PER_TRANSACTION) {
+                statement.execute(
+                        """
+                        INSERT INTO %s
+                        WITH RECURSIVE ids (id) AS (SELECT %d UNION ALL SELECT id + 1 FROM ids WHERE id + 1 < %d)
+                        SELECT id, CONCAT('device-', MOD(id, %d)), MOD(id, 40) + 0.5, id / 100, NOW(6), '%s' FROM ids
+                        """
+                                .formatted(
+                                        table,
+                                        first,
+                                        Math.min(end, first + ROWS_PER_TRANSACTION),
+                                        DEVICES,
+                                        NOTE));
+            }
+        }
     }
 
     private static void produce(Options options) {

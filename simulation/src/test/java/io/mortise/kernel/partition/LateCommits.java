@@ -46,10 +46,10 @@ public final class LateCommits implements CommitRule {
     }
 
     @Override
-    public boolean commits(PartitionLog log, long end, Progress progress, Durability asked) {
+    public boolean commits(LogStateMachine log, long end, Progress progress, Durability asked) {
         if (local.commits(log, end, progress, asked)) {
             int epoch = log.leaderEpoch();
-            scheduler.execute(() -> log.rounds().committed(epoch, end));
+            scheduler.execute(() -> log.commit(epoch, end));
         }
         return false;
     }

@@ -114,12 +114,12 @@ final class CallbackDispatcher implements Runnable {
     }
 
     private void tellSome(CallbackQueue lane) {
-        lane.among.drain(lane, batch);
+        lane.owner.drain(lane, batch);
         boolean more = batch.full();
         tell();
         batch.clear();
         if (more) {
-            lane.among.touch(lane);
+            lane.owner.reschedule(lane);
         }
     }
 

@@ -17,9 +17,18 @@ import java.util.concurrent.Executor;
  * partition's lock, except {@link #queued}, which is guarded by the dispatcher's lock.
  */
 final class CallbackQueue {
+    /** The partition of a queue. Its methods run on the executor and take the partition's lock. */
+    interface Owner {
+        /** Moves the callbacks of {@code queue} that are ready into {@code batch}. */
+        void drain(CallbackQueue queue, CallbackBatch batch);
+
+        /** Registers {@code queue} with its dispatcher again if it has more callbacks ready. */
+        void reschedule(CallbackQueue queue);
+    }
+
     private static final AckLevel[] LEVELS = AckLevel.values();
 
-    final CallbackQueues among;
+    final Owner owner;
     final CallbackDispatcher dispatcher;
 
     /** True while this queue is in the dispatcher's ready list. */
@@ -37,8 +46,8 @@ final class CallbackQueue {
      */
     private @Nullable Executor executor;
 
-    CallbackQueue(CallbackQueues among, CallbackDispatcher dispatcher) {
-        this.among = among;
+    CallbackQueue(Owner owner, CallbackDispatcher dispatcher) {
+        this.owner = owner;
         this.dispatcher = dispatcher;
     }
 
@@ -83,8 +92,22 @@ final class CallbackQueue {
         head = 0;
     }
 
+    /**
+     * Registers the queue with its dispatcher if a callback is ready.
+     *
+     * @return the dispatcher, which the caller must fire after releasing the lock, or null if no
+     *     callback is ready
+     */
+    @Nullable CallbackDispatcher scheduleIfReady(long writtenOffset, long durableOffset) {
+        if (!ready(writtenOffset, durableOffset)) {
+            return null;
+        }
+        dispatcher.add(this);
+        return dispatcher;
+    }
+
     /** Returns true if the oldest pending append has reached its acknowledgement level. */
-    boolean ready(long writtenOffset, long durableOffset) {
+    private boolean ready(long writtenOffset, long durableOffset) {
         return size > 0 && reached(head, writtenOffset, durableOffset);
     }
 

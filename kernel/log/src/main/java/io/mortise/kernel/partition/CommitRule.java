@@ -23,13 +23,13 @@ interface CommitRule {
     }
 
     /**
-     * Called whenever batches reach a stage. Runs under the lock of {@link LogStatus} and must not
-     * do I/O.
+     * Called whenever batches reach a stage. Runs under the lock of {@link LogStateMachine} and
+     * must not do I/O.
      *
      * @param end all offsets below this one have reached the stage
      * @param asked the durability level of the topic
      * @return true if those offsets are committed now; a rule that commits them later calls {@link
-     *     LogRounds#committed} at that time
+     *     LogStateMachine#commit} at that time
      */
-    boolean commits(PartitionLog log, long end, Progress progress, Durability asked);
+    boolean commits(LogStateMachine log, long end, Progress progress, Durability asked);
 }

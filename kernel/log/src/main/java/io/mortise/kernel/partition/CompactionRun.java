@@ -42,7 +42,9 @@ final class CompactionRun {
     /** The size of the buffers in which small remaining batches are collected. */
     private static final int BUFFER_BYTES = 256 << 10;
 
-    private final PartitionLog log;
+    private final LogStateMachine log;
+    private final LogControl control;
+    private final LogTrimming trimming;
     private final LogStorage storage;
     private final PartitionContext context;
     private final KeyOffsets keys;
@@ -61,12 +63,16 @@ final class CompactionRun {
     private long leftBytes;
 
     CompactionRun(
-            PartitionLog log,
+            LogStateMachine log,
+            LogControl control,
+            LogTrimming trimming,
             LogStorage storage,
             PartitionContext context,
             KeyOffsets keys,
             long nowMillis) {
         this.log = log;
+        this.control = control;
+        this.trimming = trimming;
         this.storage = storage;
         this.context = context;
         this.keys = keys;
@@ -88,9 +94,9 @@ final class CompactionRun {
         var terms =
                 new BatchFilter.Terms(
                         keys,
-                        log.status().lastBatches(),
+                        log.lastBatches(),
                         end,
-                        log.status().cachedFrom(),
+                        log.cachedFrom(),
                         nowMillis,
                         deleteRetentionMillis);
         var filter = new BatchFilter(terms, trail(start, end), allocator(), mostDecompressed());
@@ -110,7 +116,7 @@ final class CompactionRun {
     }
 
     private TransactionTrail trail(long begin, long end) {
-        return new TransactionTrail(log.status().abortedTransactions(begin, end));
+        return new TransactionTrail(log.abortedTransactions(begin, end));
     }
 
     private ByteBufAllocator allocator() {
@@ -182,10 +188,10 @@ final class CompactionRun {
     }
 
     private void replace() throws IOException {
-        log.control().forget(emptied);
+        control.forget(emptied);
         if (changed) {
             kept.forEach(ByteBuffer::flip);
-            log.trimming().replace(storage, from, to, kept);
+            trimming.replace(storage, from, to, kept);
             context.metrics().compactedBytes.add(readBytes - keptBytes);
         }
         kept.clear();

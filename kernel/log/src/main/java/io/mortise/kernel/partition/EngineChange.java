@@ -21,21 +21,19 @@ import java.util.concurrent.CompletableFuture;
 final class EngineChange {
     private static final Logger LOG = LoggerFactory.getLogger(EngineChange.class);
 
-    private final PartitionLog log;
+    private final LogStateMachine log;
     private final PartitionContext context;
     private final LogControl control;
     private final Generations generations;
-    private final LogLeadership leadership;
 
     /** Guarded by the lock of {@link LogControl}. */
     private @Nullable CompletableFuture<Void> underWay;
 
-    EngineChange(PartitionLog log, PartitionContext context, LogControl control) {
+    EngineChange(LogStateMachine log, PartitionContext context, LogControl control) {
         this.log = log;
         this.context = context;
         this.control = control;
         this.generations = control.generations();
-        this.leadership = log.leadership();
     }
 
     /**
@@ -51,26 +49,27 @@ final class EngineChange {
      * forced to disk if that engine supports it.
      */
     void begin(GenerationChain open) {
-        EngineWriter from = leadership.holdBack();
+        EngineWriter from = log.holdBack();
         if (from == null) {
             return; // the log is being closed or reopened
         }
         underWay = new CompletableFuture<>();
         try {
             Durability strongest = Collections.max(levels(open));
-            open.configure(log.settings().logConfig(strongest, 0));
-            from.detach(log.rounds(), strongest == Durability.DISK)
-                    .thenRunAsync(() -> moveOn(open), context.scheduler()::execute);
+            open.configure(log.info().settings().logConfig(strongest, 0));
+            from.detach(log, strongest == Durability.DISK)
+                    .thenRunAsync(
+                            () -> control.runExclusively(() -> moveOn(open)),
+                            context.scheduler()::execute);
         } catch (IOException | RuntimeException e) {
             stay(open, e);
         }
     }
 
     private void moveOn(GenerationChain open) {
-        control.lock.lock();
         try {
-            PartitionSettings settings = PartitionSettings.of(log.topic());
-            if (!leadership.isLeading()) {
+            PartitionSettings settings = PartitionSettings.of(log.info().topic());
+            if (!log.isLeading()) {
                 goOnWith(open); // the log is being closed or will be reopened
                 return;
             }
@@ -81,17 +80,15 @@ final class EngineChange {
             }
             if (Generations.behind(open, settings)) {
                 generations.begin(open, settings, log.leaderEpoch());
-                log.status().reserved(generations.reserve(open, open.endOffset()));
-                log.configure(settings);
+                log.offsetsReserved(generations.reserve(open, open.endOffset()));
+                log.info().configure(settings);
                 generations.drop(open, open.startOffset());
             }
-            leadership.goOn(open.active().engine().writer());
+            log.resume(open.active().engine().writer());
             settle();
             control.follow();
         } catch (IOException | RuntimeException e) {
             stay(open, e);
-        } finally {
-            control.lock.unlock();
         }
     }
 
@@ -101,10 +98,10 @@ final class EngineChange {
      * durability that they do not have.
      */
     private void goOnWith(GenerationChain open) {
-        PartitionSettings settings = PartitionSettings.of(log.topic());
+        PartitionSettings settings = PartitionSettings.of(log.info().topic());
         if (levels(open).contains(settings.durability()) && follows(open, settings)) {
-            log.configure(settings);
-            leadership.goOn(open.active().engine().writer());
+            log.info().configure(settings);
+            log.resume(open.active().engine().writer());
         }
         settle();
     }
@@ -119,15 +116,14 @@ final class EngineChange {
             open.configure(settings.logConfig(settings.durability(), 0));
             return true;
         } catch (IOException | RuntimeException e) {
-            log.rounds()
-                    .failed(
-                            open,
-                            new IOException(
-                                    "the storage engine cannot be reset to the topic's durability"
-                                            + " level",
-                                    e));
+            log.storageFailed(
+                    open,
+                    new IOException(
+                            "the storage engine cannot be reset to the topic's durability"
+                                    + " level",
+                            e));
             // If the log is being closed, its pending appends must still be written.
-            return !leadership.isLeading();
+            return !log.isLeading();
         }
     }
 
@@ -155,13 +151,12 @@ final class EngineChange {
         } else {
             // Do not write the held appends to a log in which a restart might not find them.
             settle();
-            log.rounds()
-                    .failed(
-                            open,
-                            new IOException(
-                                    "the contents of the partition's generation file are unknown"
-                                            + " after a failure",
-                                    cause));
+            log.storageFailed(
+                    open,
+                    new IOException(
+                            "the contents of the partition's generation file are unknown"
+                                    + " after a failure",
+                            cause));
         }
     }
 }

@@ -39,7 +39,7 @@ final class EngineChecks {
     EngineCheck check(String engine, List<PartitionLog> kept) {
         HostedEngine primary = engines.primary(engine);
         if (primary == null) {
-            throw LogHost.absent(engine).asException();
+            throw HostedEngines.absent(engine).asException();
         }
         if (!(primary.engine() instanceof CheckableStorage)) {
             throw new RefusedException(
@@ -64,7 +64,8 @@ final class EngineChecks {
         HostedEngine hosted = id == null ? null : engines.find(engine, id);
         Refusal offline = directory.offline();
         if (hosted == null || offline != null) {
-            String why = offline == null ? LogHost.absent(engine).message() : offline.message();
+            String why =
+                    offline == null ? HostedEngines.absent(engine).message() : offline.message();
             unchecked.add(new EngineCheck.Unchecked(directory.name(), why));
         } else if (hosted.engine() instanceof CheckableStorage checkable) {
             try {

@@ -18,11 +18,11 @@ interface EngineFinder {
      *     directory
      * @throws IOException if the partition's directory cannot be determined
      */
-    HostedEngine find(PartitionLog log, List<Generation> of, String name) throws IOException;
+    HostedEngine find(LogLocation location, List<Generation> of, String name) throws IOException;
 
     /**
      * Deletes one closed log of a deleted partition. The deletion is deferred if the engine or
      * directory is unavailable.
      */
-    void delete(PartitionLog log, LogId logId, String name);
+    void delete(LogLocation location, LogId logId, String name);
 }

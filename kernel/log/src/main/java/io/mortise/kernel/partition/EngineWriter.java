@@ -53,8 +53,11 @@ public final class EngineWriter implements Runnable {
     private final long unwrittenBound;
     private final AtomicLong unwrittenBytes = new AtomicLong();
 
-    /** The partitions with unwritten batches, as a stack linked by {@link LogRounds#nextDirty}. */
-    private final AtomicReference<@Nullable LogRounds> dirty = new AtomicReference<>();
+    /**
+     * The partitions with unwritten batches, as a stack linked by {@link
+     * LogStateMachine#nextDirty}.
+     */
+    private final AtomicReference<@Nullable LogStateMachine> dirty = new AtomicReference<>();
 
     private final ConcurrentLinkedQueue<Detachment> detachments = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Thread asleep;
@@ -159,8 +162,8 @@ public final class EngineWriter implements Runnable {
      * Queues a partition for the next round. The partition must not be queued already, and the
      * caller must hold its lock.
      */
-    void enqueue(LogRounds log) {
-        LogRounds top;
+    void enqueue(LogStateMachine log) {
+        LogStateMachine top;
         do {
             top = dirty.get();
             log.nextDirty = top;
@@ -180,17 +183,17 @@ public final class EngineWriter implements Runnable {
      * Returns a future that completes when no round uses {@code log}. No later round uses it until
      * it is enqueued again.
      */
-    CompletableFuture<Void> detach(LogRounds log) {
+    CompletableFuture<Void> detach(LogStateMachine log) {
         return detach(log, false);
     }
 
     /**
-     * Like {@link #detach(LogRounds)}, but can force the engine first.
+     * Like {@link #detach(LogStateMachine)}, but can force the engine first.
      *
      * @param forces true to force all of the engine's data before the future completes; if that
      *     fails, {@code log} is marked as failed
      */
-    CompletableFuture<Void> detach(LogRounds log, boolean forces) {
+    CompletableFuture<Void> detach(LogStateMachine log, boolean forces) {
         var detachment = new Detachment(log, forces, new CompletableFuture<>());
         detachments.add(detachment);
         if (stopped) {
@@ -261,10 +264,10 @@ public final class EngineWriter implements Runnable {
     }
 
     private boolean gather() {
-        LogRounds log = oldestFirst(dirty.getAndSet(null));
+        LogStateMachine log = oldestFirst(dirty.getAndSet(null));
         boolean any = log != null;
         while (log != null) {
-            LogRounds next = log.nextDirty;
+            LogStateMachine next = log.nextDirty;
             log.nextDirty = null;
             WriteRun run = nextRun();
             if (log.gather(run)) {
@@ -278,11 +281,11 @@ public final class EngineWriter implements Runnable {
         return any;
     }
 
-    private static @Nullable LogRounds oldestFirst(@Nullable LogRounds newestFirst) {
-        LogRounds result = null;
-        LogRounds log = newestFirst;
+    private static @Nullable LogStateMachine oldestFirst(@Nullable LogStateMachine newestFirst) {
+        LogStateMachine result = null;
+        LogStateMachine log = newestFirst;
         while (log != null) {
-            LogRounds next = log.nextDirty;
+            LogStateMachine next = log.nextDirty;
             log.nextDirty = result;
             result = log;
             log = next;
@@ -382,7 +385,7 @@ public final class EngineWriter implements Runnable {
                 runCount,
                 cause);
         for (int i = 0; i < runCount; i++) {
-            runs.get(i).log().failed(cause, touched);
+            runs.get(i).log().roundFailed(touched);
         }
         directories.suspect(directory);
         tell();
@@ -402,7 +405,7 @@ public final class EngineWriter implements Runnable {
         }
     }
 
-    private void force(LogRounds log) {
+    private void force(LogStateMachine log) {
         try {
             engine.flush();
             engine.force();
@@ -412,10 +415,10 @@ public final class EngineWriter implements Runnable {
                             + " will be reopened",
                     engineName,
                     e);
-            log.failed(e, touched);
+            log.roundFailed(touched);
             tell();
         }
     }
 
-    private record Detachment(LogRounds log, boolean forces, CompletableFuture<Void> done) {}
+    private record Detachment(LogStateMachine log, boolean forces, CompletableFuture<Void> done) {}
 }

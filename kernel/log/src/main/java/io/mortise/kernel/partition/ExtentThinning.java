@@ -35,12 +35,12 @@ final class ExtentThinning {
         this.needed = needed;
     }
 
-    /** See {@link ReclaimablePartition#reclaimWithin}. */
-    static void run(PartitionLog log, LogStorage storage, long start, long end, long[] needed)
+    /** Drops the batches of a range that contain none of the sorted offsets in {@code needed}. */
+    static void run(LogTrimming trimming, LogStorage storage, long start, long end, long[] needed)
             throws IOException {
         var thinning = new ExtentThinning(start, needed);
         if (thinning.scan(storage, end) && thinning.droppedBytes > thinning.keptBytes) {
-            log.trimming().replace(storage, thinning.from, thinning.to, thinning.kept);
+            trimming.replace(storage, thinning.from, thinning.to, thinning.kept);
         }
     }
 

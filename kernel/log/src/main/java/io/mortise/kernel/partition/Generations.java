@@ -31,18 +31,19 @@ import java.util.Set;
 final class Generations {
     private static final Logger LOG = LoggerFactory.getLogger(Generations.class);
 
-    /** The number of offsets that are reserved at a time for a non-persistent engine. */
-    static final long RESERVED = 1L << 24;
-
     private final PartitionContext context;
-    private final PartitionLog log;
+    private final EngineFinder engines;
+    private final LogLocation location;
+    private final PartitionInfo log;
     private final LogId id;
     private final GenerationFile file;
 
     /** The contents of the generation file, or null if they are unknown. */
     private volatile @Nullable GenerationList list;
 
-    Generations(PartitionLog log, PartitionContext context) {
+    Generations(PartitionInfo log, PartitionContext context, EngineFinder engines) {
+        this.engines = engines;
+        this.location = new LogLocation(log);
         this.context = context;
         this.log = log;
         this.id = log.logId();
@@ -50,6 +51,13 @@ final class Generations {
     }
 
     // Queries.
+
+    /**
+     * Returns the id of the directory that stores the partition, or null until it is determined.
+     */
+    @Nullable String directoryId() {
+        return location.directoryId();
+    }
 
     /** Returns true if the partition uses or may use {@code engine}. Thread-safe. */
     boolean mayUse(String engine) {
@@ -109,7 +117,7 @@ final class Generations {
     }
 
     private HostedEngine engine(String name) throws IOException {
-        return context.engines().find(log, list().all(), name);
+        return engines.find(location, list().all(), name);
     }
 
     /** Returns the directories that store the partition's live generations. */
@@ -326,8 +334,8 @@ final class Generations {
             return Long.MAX_VALUE;
         }
         GenerationList known = list();
-        if (known.reserved() < end + RESERVED / 2) {
-            save(known.withReserved(end + RESERVED));
+        if (known.reserved() < end + LogStateMachine.RESERVED_OFFSETS / 2) {
+            save(known.withReserved(end + LogStateMachine.RESERVED_OFFSETS));
         }
         return list().reserved();
     }
@@ -348,7 +356,7 @@ final class Generations {
      */
     void delete() throws IOException {
         for (Generation one : list().all()) {
-            context.engines().delete(log, id.inGeneration(one.number()), one.engine());
+            engines.delete(location, id.inGeneration(one.number()), one.engine());
         }
         file.delete();
     }

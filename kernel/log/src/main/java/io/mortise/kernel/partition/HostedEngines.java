@@ -5,6 +5,8 @@ package io.mortise.kernel.partition;
 
 import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.spi.LogId;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.storage.SelfTrimming;
 import io.mortise.spi.storage.StorageEngine;
@@ -34,9 +36,15 @@ import java.util.function.Consumer;
 final class HostedEngines {
     private static final Logger LOG = LoggerFactory.getLogger(HostedEngines.class);
 
+    /** Returns the refusal for requests that need an engine which is not running. */
+    static Refusal absent(String engine) {
+        return new Refusal(
+                Reason.STORAGE_UNAVAILABLE, "Storage engine " + engine + " is not running");
+    }
+
     private record Key(String engine, int directory) {}
 
-    private record Offer(StorageEngineProvider provider, LogHost.Contexts contexts) {}
+    private record Offer(StorageEngineProvider provider, StorageContexts contexts) {}
 
     private final PartitionContext context;
     private final Metrics metrics;
@@ -69,7 +77,7 @@ final class HostedEngines {
      *
      * @throws IllegalStateException if an engine with the same name is already running
      */
-    HostedEngine offer(StorageEngineProvider provider, LogHost.Contexts contexts)
+    HostedEngine offer(StorageEngineProvider provider, StorageContexts contexts)
             throws IOException {
         var offer = new Offer(provider, contexts);
         changing.lock();

@@ -11,7 +11,7 @@ import io.mortise.spi.Durability;
  */
 final class LocalCommitRule implements CommitRule {
     @Override
-    public boolean commits(PartitionLog log, long end, Progress progress, Durability asked) {
+    public boolean commits(LogStateMachine log, long end, Progress progress, Durability asked) {
         return switch (asked) {
             case NONE, MEMORY -> true;
             case OS -> progress != Progress.SEQUENCED;

@@ -32,7 +32,9 @@ final class LogCompaction {
      */
     private static final long MAX_CACHE_GRACE_MILLIS = 30_000;
 
-    private final PartitionLog log;
+    private final LogStateMachine log;
+    private final LogControl control;
+    private final LogTrimming trimming;
     private final PartitionContext context;
     private final LogId id;
     private final SmallFile file;
@@ -43,16 +45,22 @@ final class LogCompaction {
      */
     private @Nullable LogStorage failed;
 
-    LogCompaction(PartitionLog log, PartitionContext context) {
+    LogCompaction(
+            LogStateMachine log,
+            LogControl control,
+            LogTrimming trimming,
+            PartitionContext context) {
         this.log = log;
+        this.control = control;
+        this.trimming = trimming;
         this.context = context;
-        this.id = log.logId();
-        this.file = file(context, id);
+        this.id = log.info().logId();
+        this.file = PartitionFiles.file(context.files(), id, ".compaction", MAGIC, VERSION);
     }
 
-    /** Returns the file that stores the compaction point of a log. */
-    static SmallFile file(PartitionContext context, LogId id) {
-        return PartitionFiles.file(context.files(), id, ".compaction", MAGIC, VERSION);
+    /** Deletes the compaction point after the log was deleted. */
+    void deleted() throws IOException {
+        file.delete();
     }
 
     /**
@@ -71,14 +79,14 @@ final class LogCompaction {
 
     /** Returns the plan of the compaction that is due, or null if none is. */
     synchronized @Nullable CompactionPlan due(long nowMillis) {
-        CompactionSettings settings = log.settings().compact();
+        CompactionSettings settings = log.info().settings().compact();
         LogStorage storage = log.storage();
         CompactionPoint known = point;
         if (settings == null || storage == null || known == null || storage.equals(failed)) {
             return null;
         }
         CompactionPoint now = known.after(log.logStartOffset());
-        long stable = log.status().compactableEnd();
+        long stable = log.compactableEnd();
         if (stable < now.end()) {
             return null;
         }
@@ -130,24 +138,24 @@ final class LogCompaction {
      *     LogControl#keepState}
      */
     boolean run(CompactionPlan plan, long nowMillis) {
-        CompactionSettings settings = log.settings().compact();
+        CompactionSettings settings = log.info().settings().compact();
         LogStorage storage = log.storage();
         if (settings == null || storage == null) {
             return true;
         }
-        CompactionPlan known = plan.upTo(log.control().keepState(plan.end()));
+        CompactionPlan known = plan.upTo(control.keepState(plan.end()));
         if (known == null) {
             return false;
         }
         try {
             var keys = new KeyOffsets(context.options().compactionMapBytes());
-            var run = new CompactionRun(log, storage, context, keys, nowMillis);
+            var run = new CompactionRun(log, control, trimming, storage, context, keys, nowMillis);
             CompactionPoint reached = run.compact(known, settings.deleteRetentionMillis());
             done(reached);
             long graceMillis = Math.min(settings.maxLagMillis(), MAX_CACHE_GRACE_MILLIS);
             context.scheduler()
                     .schedule(
-                            () -> log.status().invalidateCache(storage, reached.end()),
+                            () -> log.invalidateCache(storage, reached.end()),
                             TimeUnit.MILLISECONDS.toNanos(graceMillis));
         } catch (IOException | RuntimeException e) {
             gaveUp(storage, e);

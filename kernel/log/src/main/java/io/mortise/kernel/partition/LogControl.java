@@ -22,17 +22,34 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Opens, closes and reopens the log of one partition. The operations may block and run on the
- * scheduler of the {@link LogHost}, one at a time.
+ * scheduler, one at a time.
  */
 final class LogControl {
+    /** Is notified of the log's lifecycle, under the lock of this class. */
+    interface Listener {
+        /** Called when the log has been recovered, before the partition becomes the leader. */
+        void opened(LogStorage storage) throws IOException;
+
+        void leadershipWon();
+
+        void leadershipLost(Refusal why);
+
+        /** Called when the log has been deleted, to delete other files that belong to it. */
+        void deleted() throws IOException;
+    }
+
+    /** An operation that needs the log to stay open or closed while it runs. */
+    interface Operation<T extends @Nullable Object> {
+        /** Runs the operation on the open log, or on null if the log is not open. */
+        T run(@Nullable GenerationChain open) throws IOException;
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(LogControl.class);
     private static final int LONGEST_DELAY = 100;
     private static final long PLACING_NANOS = 5_000_000_000L;
 
-    private final PartitionLog log;
-    private final LogStatus status;
-    private final LogRounds rounds;
-    private final LogLeadership leadership;
+    private final LogStateMachine log;
+    private final Listener listener;
     private final PartitionContext context;
     private final LogId id;
     private final StateFile stateFile;
@@ -40,7 +57,7 @@ final class LogControl {
     private final EngineChange change;
 
     /** Held for every operation that opens, closes or restructures the log. */
-    final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new ReentrantLock();
 
     // Guarded by the lock.
     private boolean opening;
@@ -54,15 +71,17 @@ final class LogControl {
     /** True once the log is closed permanently. Openings that are already scheduled do nothing. */
     private volatile boolean ended;
 
-    LogControl(PartitionLog log, PartitionContext context) {
+    LogControl(
+            LogStateMachine log,
+            PartitionContext context,
+            EngineFinder engines,
+            Listener listener) {
         this.log = log;
-        this.status = log.status();
-        this.rounds = log.rounds();
-        this.leadership = log.leadership();
+        this.listener = listener;
         this.context = context;
-        this.id = log.logId();
+        this.id = log.info().logId();
         this.stateFile = new StateFile(context.files(), id);
-        this.generations = new Generations(log, context);
+        this.generations = new Generations(log.info(), context, engines);
         this.change = new EngineChange(log, context, this);
     }
 
@@ -73,6 +92,26 @@ final class LogControl {
     /** Returns the open log, or null if it is not open. The caller must hold the lock. */
     @Nullable GenerationChain storage() {
         return storage;
+    }
+
+    /** Runs an operation while no other one opens, closes or restructures the log. */
+    <T extends @Nullable Object> T callExclusively(Operation<T> operation) throws IOException {
+        lock.lock();
+        try {
+            return operation.run(storage);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Like {@link #callExclusively}, for an action without a result. */
+    void runExclusively(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -89,19 +128,19 @@ final class LogControl {
                 follow();
                 return;
             }
-            log.configure(PartitionSettings.of(log.topic()));
-            generations.find(log.settings());
+            log.info().configure(PartitionSettings.of(log.info().topic()));
+            generations.find(log.info().settings());
             opening = true;
             tries = 0;
             keptOffset = -1;
-            leadership.recovering(log.unavailable());
+            log.awaitOpening(log.unavailable());
             tryOpen(log.leaderEpoch());
         } catch (RefusedException e) {
             // The log is opened when the missing engine or directory becomes available.
-            leadership.recovering(e.refusal());
+            log.awaitOpening(e.refusal());
         } catch (IOException e) {
             LOG.error("Cannot determine which directory stores {}; retrying", log, e);
-            leadership.recovering(cannotOpen(Reason.STORAGE_UNAVAILABLE, e));
+            log.awaitOpening(cannotOpen(Reason.STORAGE_UNAVAILABLE, e));
             context.scheduler().schedule(this::open, PLACING_NANOS);
         } finally {
             lock.unlock();
@@ -110,14 +149,14 @@ final class LogControl {
 
     private void tryOpen(int epoch) {
         nextEpoch = epoch;
-        if (!opening || !leadership.isRecovering()) {
+        if (!opening || !log.isRecovering()) {
             return;
         }
         try {
             if (!waitsForDirectory()) {
                 openNow(epoch);
                 tries = 0;
-                context.leadership().won(log);
+                listener.leadershipWon();
                 follow();
             }
         } catch (IOException | RuntimeException e) {
@@ -133,7 +172,7 @@ final class LogControl {
         for (LogDirectory directory : generations.directories()) {
             Refusal offline = directory.offline();
             if (offline != null) {
-                leadership.withoutStorage(offline);
+                log.withoutStorage(offline);
                 return true;
             }
         }
@@ -152,24 +191,24 @@ final class LogControl {
     }
 
     private void openNow(int epoch) throws IOException {
-        PartitionSettings settings = PartitionSettings.of(log.topic());
+        PartitionSettings settings = PartitionSettings.of(log.info().topic());
         GenerationChain opened = generations.open(settings, epoch);
         try {
             truncate(opened);
             generations.drop(opened, opened.startOffset());
-            log.configure(settings);
+            log.info().configure(settings);
             boolean compacted = settings.compact() != null;
             long now = context.clock().wallMillis();
-            var replay = new LogReplay(log, opened, now, context.damage(), compacted);
+            var replay = new LogReplay(log.info(), opened, now, context.damage(), compacted);
             PartitionState state = state(replay, opened);
-            log.compaction().opened(opened);
+            listener.opened(opened);
             storage = opened;
             int least = Math.max(epoch, state.epochs().latest() + 1);
-            status.reserved(generations.reserve(opened, opened.endOffset()));
+            log.offsetsReserved(generations.reserve(opened, opened.endOffset()));
             EngineWriter writer = opened.active().engine().writer();
             boolean moves = Generations.behind(opened, settings);
-            leadership.lead(writer, opened, state, context.epochs().reach(least), moves);
-            status.replayed(replay.bytes());
+            log.lead(writer, opened, state, context.epochs().reach(least), moves);
+            log.replayed(replay.bytes());
         } catch (IOException | RuntimeException e) {
             storage = null;
             closeQuietly(opened);
@@ -222,7 +261,7 @@ final class LogControl {
                     log,
                     cause);
         }
-        leadership.withoutStorage(cannotOpen(reason, cause));
+        log.withoutStorage(cannotOpen(reason, cause));
         context.scheduler().schedule(() -> again(epoch), delayNanos(tries));
     }
 
@@ -231,7 +270,7 @@ final class LogControl {
                 cause instanceof IOException || cause instanceof RefusedException
                         ? cause.getMessage()
                         : "an internal error occurred. See the broker's log";
-        return new Refusal(reason, log.label() + " cannot be opened: " + why);
+        return new Refusal(reason, log.info().label() + " cannot be opened: " + why);
     }
 
     private void suspectDirectories() {
@@ -270,13 +309,13 @@ final class LogControl {
     void failed(Refusal why, boolean proven) {
         lock.lock();
         try {
-            if (!leadership.isRecovering()) {
+            if (!log.isRecovering()) {
                 return; // the log is being closed
             }
-            context.leadership().lost(log, why);
-            keptOffset = status.writtenOffset;
+            listener.leadershipLost(why);
+            keptOffset = log.writtenOffset();
             closeStorage();
-            leadership.withoutStorage(why);
+            log.withoutStorage(why);
             context.metrics().reopenings.add(1);
             failures = proven ? 1 : failures + 1;
             int next = log.leaderEpoch() + 1;
@@ -302,13 +341,13 @@ final class LogControl {
      * refused with {@code why}.
      */
     CompletableFuture<Void> close(Refusal why) {
-        return close(why, leadership.retire(why), true);
+        return close(why, log.retire(why), true);
     }
 
     private CompletableFuture<Void> close(
             Refusal why, @Nullable EngineWriter writer, boolean mayWait) {
         CompletableFuture<Void> settled =
-                writer == null ? CompletableFuture.completedFuture(null) : writer.detach(rounds);
+                writer == null ? CompletableFuture.completedFuture(null) : writer.detach(log);
         return settled.thenComposeAsync(
                 _ -> finishClose(why, writer, mayWait), context.scheduler()::execute);
     }
@@ -321,12 +360,12 @@ final class LogControl {
             if (first != null) {
                 return first.thenCompose(_ -> close(why));
             }
-            EngineWriter now = leadership.retire(why);
+            EngineWriter now = log.retire(why);
             if (now != null && !now.equals(settled)) {
                 // A concurrent opening completed first, so wait for its writer.
                 return close(why, now, mayWait);
             }
-            if (now != null && mayWait && !rounds.isSettled()) {
+            if (now != null && mayWait && !log.isSettled()) {
                 // Wait until the batches held during an engine change are written.
                 return close(why, now, false);
             }
@@ -340,13 +379,13 @@ final class LogControl {
     private void closeNow(Refusal why) {
         GenerationChain open = storage;
         if (open != null) {
-            write(status.picture(true));
+            write(log.takeSnapshot(true));
             noteEnd(open);
         }
         if (opening) {
-            context.leadership().lost(log, why);
+            listener.leadershipLost(why);
         }
-        leadership.down();
+        log.closed();
         closeStorage();
         opening = false;
     }
@@ -365,7 +404,7 @@ final class LogControl {
 
     /** Closes the log and deletes all its data. Slices that readers still hold remain valid. */
     CompletableFuture<Void> delete() {
-        var gone = new Refusal(Reason.UNKNOWN_TOPIC, log.label() + " has been deleted");
+        var gone = new Refusal(Reason.UNKNOWN_TOPIC, log.info().label() + " has been deleted");
         return end(gone).thenRunAsync(this::deleteClosed, context.scheduler()::execute);
     }
 
@@ -374,7 +413,7 @@ final class LogControl {
         try {
             generations.delete();
             stateFile.delete();
-            LogCompaction.file(context, id).delete();
+            listener.deleted();
             context.damage().forget(id);
             new PlaceFile(context.files(), id).delete();
         } catch (IOException e) {
@@ -404,7 +443,7 @@ final class LogControl {
     void snapshot() {
         lock.lock();
         try {
-            write(status.picture(false));
+            write(log.takeSnapshot(false));
         } finally {
             lock.unlock();
         }
@@ -422,8 +461,8 @@ final class LogControl {
         lock.lock();
         try {
             if (stateFile.offset() < wanted) {
-                status.wantPicture();
-                write(status.picture(false));
+                log.requestSnapshot();
+                write(log.takeSnapshot(false));
             }
             return stateFile.offset();
         } finally {
@@ -439,7 +478,7 @@ final class LogControl {
     void forget(Set<Long> markerOffsets) throws IOException {
         lock.lock();
         try {
-            PartitionState saved = status.forget(markerOffsets) ? stateFile.read() : null;
+            PartitionState saved = log.forget(markerOffsets) ? stateFile.read() : null;
             if (saved != null && saved.transactions().forget(markerOffsets)) {
                 stateFile.write(saved.encode());
             }
@@ -475,7 +514,7 @@ final class LogControl {
      * hold the lock.
      */
     void follow() {
-        PartitionSettings settings = PartitionSettings.of(log.topic());
+        PartitionSettings settings = PartitionSettings.of(log.info().topic());
         GenerationChain open = storage;
         if (open == null || change.underWay() != null) {
             // Both an opening and an engine change apply the current settings when they finish.
@@ -487,7 +526,7 @@ final class LogControl {
         }
         try {
             open.configure(settings.logConfig(settings.durability(), 0));
-            log.configure(settings);
+            log.info().configure(settings);
         } catch (IOException e) {
             LOG.error(
                     "{}: the engine keeps its old configuration because the topic's new settings"
@@ -515,7 +554,7 @@ final class LogControl {
         try {
             GenerationChain open = storage;
             if (open != null) {
-                status.reserved(generations.reserve(open, log.logEndOffset()));
+                log.offsetsReserved(generations.reserve(open, log.logEndOffset()));
                 context.memory().capacityChanged();
             }
         } catch (IOException e) {

@@ -45,11 +45,12 @@ final class LogDeletions {
      * Deletes one closed log of a deleted partition. The deletion is deferred if the engine or
      * directory is unavailable.
      */
-    void delete(PartitionLog log, LogId id, String engine) {
+    void delete(LogLocation location, LogId id, String engine) {
+        PartitionInfo log = location.partition();
         try {
             HostedEngine primary = engines.primary(engine);
             boolean nowhere = primary != null && !primary.onDisk();
-            String noted = nowhere ? LogDirectory.PRIMARY : log.directoryId();
+            String noted = nowhere ? LogDirectory.PRIMARY : location.directoryId();
             String at = noted == null ? placements.noted(log.logId()) : noted;
             waiting.put(id, new Doomed(engine, at));
             HostedEngine hosted = engines.find(engine, at);

@@ -57,14 +57,10 @@ public final class LogHost implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogHost.class);
 
-    /** Creates the context with which an engine is opened in a directory. May block. */
-    @FunctionalInterface
-    public interface Contexts {
-        StorageContext over(LogDirectory directory) throws IOException;
-    }
-
     private final PartitionContext context;
     private final Map<LogId, PartitionLog> logs = new ConcurrentHashMap<>();
+    private final LeadershipListener leadership;
+    private final EngineFinder finder = new Found();
     private final HostedEngines engines;
     private final Placements placements;
 
@@ -140,10 +136,9 @@ public final class LogHost implements AutoCloseable {
                         new CallbackDispatchers(),
                         new PartitionMetrics(metrics, memory),
                         new DamagedRanges(metrics),
-                        leadership,
                         commitRule,
-                        new Found(),
                         new AtomicReference<>(MemoryBudget.UNLIMITED));
+        this.leadership = leadership;
         this.engines = new HostedEngines(context, metrics, threads, this::trimmed);
         this.placements = new Placements(context, engines);
         this.doomed = new LogDeletions(context, engines, placements);
@@ -180,7 +175,7 @@ public final class LogHost implements AutoCloseable {
      *     another directory takes only that directory out of service
      * @throws IllegalStateException if an engine with the same name is already running
      */
-    public Registration register(StorageEngineProvider provider, Contexts contexts)
+    public Registration register(StorageEngineProvider provider, StorageContexts contexts)
             throws IOException {
         HostedEngine primary = engines.offer(provider, contexts);
         if (primary.onDisk()) {
@@ -227,7 +222,7 @@ public final class LogHost implements AutoCloseable {
 
     private void unregister(String engine) {
         List<HostedEngine> leaving = engines.withdraw(engine);
-        Refusal why = absent(engine);
+        Refusal why = HostedEngines.absent(engine);
         await(logsOf(engine).stream().map(log -> log.control().close(why)).toList());
         leaving.forEach(HostedEngines::leave);
     }
@@ -320,11 +315,6 @@ public final class LogHost implements AutoCloseable {
         return null;
     }
 
-    static Refusal absent(String engine) {
-        return new Refusal(
-                Reason.STORAGE_UNAVAILABLE, "Storage engine " + engine + " is not running");
-    }
-
     /** Returns the durability levels that each running engine supports, by engine name. */
     public Map<String, Set<Durability>> engines() {
         Map<String, Set<Durability>> given = new TreeMap<>();
@@ -341,7 +331,7 @@ public final class LogHost implements AutoCloseable {
     public KeyValueSpace openSpace(String engine, String name) throws IOException {
         HostedEngine hosted = engines.primary(engine);
         if (hosted == null) {
-            throw absent(engine).asException();
+            throw HostedEngines.absent(engine).asException();
         }
         if (!(hosted.engine() instanceof KeyValueSpaces spaces) || !spaces.persistent()) {
             throw new RefusedException(
@@ -374,7 +364,7 @@ public final class LogHost implements AutoCloseable {
         }
         HostedEngine hosted = engines.primary(engine);
         if (hosted == null) {
-            return absent(engine);
+            return HostedEngines.absent(engine);
         }
         if (!hosted.engine().durabilities().contains(durability)) {
             return new Refusal(
@@ -435,7 +425,13 @@ public final class LogHost implements AutoCloseable {
         if (refusal != null && refusal.reason() == Reason.INVALID_CONFIG) {
             return CompletableFuture.failedFuture(refusal.asException());
         }
-        var log = new PartitionLog(context, topic, id, settings, leaderEpoch);
+        var log =
+                new PartitionLog(
+                        new PartitionInfo(topic, id, settings),
+                        leaderEpoch,
+                        context,
+                        finder,
+                        leadership);
         PartitionLog present = logs.putIfAbsent(id, log);
         if (present != null) {
             return CompletableFuture.completedFuture(present);
@@ -456,13 +452,13 @@ public final class LogHost implements AutoCloseable {
     /** Provides the engine lookups and deletions that {@link Generations} needs. */
     private final class Found implements EngineFinder {
         @Override
-        public HostedEngine find(PartitionLog log, List<Generation> of, String name)
+        public HostedEngine find(LogLocation location, List<Generation> of, String name)
                 throws IOException {
             HostedEngine primary = engines.primary(name);
             if (primary == null) {
-                throw absent(name).asException();
+                throw HostedEngines.absent(name).asException();
             }
-            String at = log.place(placements, of, primary);
+            String at = location.place(placements, of, primary);
             HostedEngine hosted = engines.find(name, at);
             if (hosted == null) {
                 throw context.directories().absence(at).asException();
@@ -471,8 +467,8 @@ public final class LogHost implements AutoCloseable {
         }
 
         @Override
-        public void delete(PartitionLog log, LogId id, String engine) {
-            doomed.delete(log, id, engine);
+        public void delete(LogLocation location, LogId id, String engine) {
+            doomed.delete(location, id, engine);
         }
     }
 
@@ -502,7 +498,9 @@ public final class LogHost implements AutoCloseable {
 
     private static CompletableFuture<Void> close(PartitionLog log) {
         return log.control()
-                .end(new Refusal(Reason.NOT_LEADER, log.label() + " is closed on this node"));
+                .end(
+                        new Refusal(
+                                Reason.NOT_LEADER, log.info().label() + " is closed on this node"));
     }
 
     /**
@@ -514,7 +512,7 @@ public final class LogHost implements AutoCloseable {
         if (log == null) {
             return CompletableFuture.completedFuture(null);
         }
-        return log.control().delete().whenComplete((_, _) -> placements.forget(log));
+        return log.control().delete().whenComplete((_, _) -> placements.forget(log.info()));
     }
 
     /** Closes all partitions and then all engines. Blocks until all data is written. */
@@ -546,7 +544,8 @@ public final class LogHost implements AutoCloseable {
      */
     public Registration holdStill() {
         Registration compaction = compactor.hold();
-        List<Registration> staying = logs.values().stream().map(log -> log.holds().stay()).toList();
+        List<Registration> staying =
+                logs.values().stream().map(log -> log.trimming().holds().stay()).toList();
         return () -> {
             staying.forEach(Registration::close);
             compaction.close();
@@ -565,7 +564,7 @@ public final class LogHost implements AutoCloseable {
         long now = context.clock().wallMillis();
         for (PartitionLog log : logs.values()) {
             try {
-                log.status().expireProducers(now - context.options().producerExpiryMillis());
+                log.state().expireProducers(now - context.options().producerExpiryMillis());
                 log.trimming().retain(now);
             } catch (RuntimeException e) {
                 LOG.error(

@@ -32,10 +32,10 @@ final class LogReads {
     private static final Logger LOG = LoggerFactory.getLogger(LogReads.class);
     private static final int TRIES = 16;
 
-    private final PartitionLog log;
+    private final LogStateMachine log;
     private final PartitionContext context;
 
-    LogReads(PartitionLog log, PartitionContext context) {
+    LogReads(LogStateMachine log, PartitionContext context) {
         this.log = log;
         this.context = context;
     }
@@ -92,7 +92,8 @@ final class LogReads {
         LOG.error("A read from {} failed with an unexpected error", log, e);
         return new Refusal(
                 Reason.INTERNAL_ERROR,
-                log.label() + " cannot be read because of an internal error. See the broker's log");
+                log.info().label()
+                        + " cannot be read because of an internal error. See the broker's log");
     }
 
     private void tell(
@@ -124,7 +125,8 @@ final class LogReads {
             }
         }
         throw new RefusedException(
-                Reason.BUSY, log.label() + ": offset " + offset + " is being written. Try again");
+                Reason.BUSY,
+                log.info().label() + ": offset " + offset + " is being written. Try again");
     }
 
     private @Nullable FetchedBatches readStored(long offset, int maxBytes, Visibility visibility) {
@@ -159,7 +161,11 @@ final class LogReads {
         return new Refusal(
                 Reason.OFFSET_OUT_OF_RANGE,
                 "%s: offset %d is outside the log's range of %d to %d. Read from an offset in that range"
-                        .formatted(log.label(), offset, log.logStartOffset(), log.logEndOffset()));
+                        .formatted(
+                                log.info().label(),
+                                offset,
+                                log.logStartOffset(),
+                                log.logEndOffset()));
     }
 
     /**
@@ -169,7 +175,7 @@ final class LogReads {
     private Refusal cannotRead(Reason reason) {
         return new Refusal(
                 reason,
-                log.label()
+                log.info().label()
                         + " cannot be read: its storage failed. Try again; the broker's log has the"
                         + " cause");
     }
@@ -183,14 +189,14 @@ final class LogReads {
         return switch (e) {
             case OffsetOutOfRangeException out -> outOfRange(offset);
             case CorruptLogException corrupt -> {
-                context.damage().found(log.logId(), log.toString(), offset, corrupt);
+                context.damage().found(log.info().logId(), log.toString(), offset, corrupt);
                 yield new Refusal(
                         Reason.CORRUPT,
                         "%s is damaged at offset %d. Restore it from a backup, or skip the range that 'mortise storage check' names"
-                                .formatted(log.label(), offset));
+                                .formatted(log.info().label(), offset));
             }
             case LogFailedException failed -> {
-                log.rounds().failed(from, failed);
+                log.storageFailed(from, failed);
                 yield cannotRead(Reason.STORAGE_UNAVAILABLE);
             }
             default -> {

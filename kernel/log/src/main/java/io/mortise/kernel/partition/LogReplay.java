@@ -26,7 +26,7 @@ final class LogReplay {
     private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
     private static final int READ_BYTES = 1 << 20;
 
-    private final PartitionLog log;
+    private final PartitionInfo log;
     private final LogStorage storage;
     private final long nowMillis;
     private final DamagedRanges damage;
@@ -41,7 +41,7 @@ final class LogReplay {
      * @param compacted true if compaction may have removed earlier batches of a producer
      */
     LogReplay(
-            PartitionLog log,
+            PartitionInfo log,
             LogStorage storage,
             long nowMillis,
             DamagedRanges damage,

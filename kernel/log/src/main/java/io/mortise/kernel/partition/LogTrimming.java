@@ -6,6 +6,7 @@ package io.mortise.kernel.partition;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.storage.LogFailedException;
 import io.mortise.spi.storage.LogStorage;
 
@@ -25,15 +26,30 @@ import java.util.List;
 final class LogTrimming {
     private static final Logger LOG = LoggerFactory.getLogger(LogTrimming.class);
 
-    private final PartitionLog log;
+    private final LogStateMachine log;
     private final LogControl control;
+    private final RetentionHolds holds;
     private final LogId id;
     private final OverdueRecords overdue = new OverdueRecords();
 
-    LogTrimming(PartitionLog log) {
+    /**
+     * Creates the trimming of one log.
+     *
+     * @param partition the partition that is passed to the holders of retention holds
+     */
+    LogTrimming(
+            Partition partition,
+            LogStateMachine log,
+            LogControl control,
+            PartitionContext context) {
         this.log = log;
-        this.control = log.control();
-        this.id = log.logId();
+        this.control = control;
+        this.holds = new RetentionHolds(partition, context, this::letGo);
+        this.id = log.info().logId();
+    }
+
+    RetentionHolds holds() {
+        return holds;
     }
 
     /**
@@ -44,29 +60,31 @@ final class LogTrimming {
      * @throws IllegalStateException if that log has since been closed or reopened
      */
     void replace(LogStorage open, long from, long to, List<ByteBuffer> batches) throws IOException {
-        control.lock.lock();
-        try {
-            if (!open.equals(control.storage())) {
-                throw new IllegalStateException(
-                        log + " was closed or reopened before its batches could be replaced");
-            }
-            open.replace(from, to, batches);
-        } catch (LogFailedException e) {
-            log.rounds().failed(open, e);
-            throw e;
-        } finally {
-            control.lock.unlock();
-        }
+        control.callExclusively(
+                current -> {
+                    if (!open.equals(current)) {
+                        throw new IllegalStateException(
+                                log
+                                        + " was closed or reopened before its batches could be"
+                                        + " replaced");
+                    }
+                    try {
+                        open.replace(from, to, batches);
+                    } catch (LogFailedException e) {
+                        log.storageFailed(open, e);
+                        throw e;
+                    }
+                    return null;
+                });
     }
 
     /**
      * Permanently deletes the records below {@code offset}. Returns a refusal, or null on success.
      */
     @Nullable Refusal advanceStart(long offset) {
-        control.lock.lock();
         try {
-            GenerationChain open = control.storage();
-            return open == null ? log.unavailable() : advanceStart(open, offset);
+            return control.callExclusively(
+                    open -> open == null ? log.unavailable() : advanceStart(open, offset));
         } catch (IOException e) {
             LOG.error(
                     "{}: start cannot be advanced to offset {}, so older records may not have been"
@@ -76,9 +94,8 @@ final class LogTrimming {
                     e);
             return new Refusal(
                     Reason.STORAGE_FAILED,
-                    log.label() + ": cannot delete records; the broker's log shows the cause");
-        } finally {
-            control.lock.unlock();
+                    log.info().label()
+                            + ": cannot delete records; the broker's log shows the cause");
         }
     }
 
@@ -89,7 +106,7 @@ final class LogTrimming {
         if (offset > log.highWatermark()) {
             return new Refusal(
                     Reason.OFFSET_OUT_OF_RANGE,
-                    log.label()
+                    log.info().label()
                             + ": cannot delete the records below offset "
                             + offset
                             + " because the high watermark is "
@@ -98,7 +115,7 @@ final class LogTrimming {
         if (offset > open.endOffset()) {
             return new Refusal(
                     Reason.BUSY,
-                    log.label()
+                    log.info().label()
                             + ": cannot delete the records below offset "
                             + offset
                             + " because some are not written yet. Try again");
@@ -107,13 +124,13 @@ final class LogTrimming {
             control.generations().drop(open, offset);
             open.advanceStart(offset);
         } catch (LogFailedException e) {
-            log.rounds().failed(open, e);
+            log.storageFailed(open, e);
             throw e;
         } finally {
             // The start offset may have advanced even if the call failed.
             log.startAdvanced(open.startOffset());
         }
-        log.holds().passed(offset);
+        holds.passed(offset);
         return null;
     }
 
@@ -123,7 +140,7 @@ final class LogTrimming {
     void retain(long nowMillis) {
         long wanted = letGo(nowMillis);
         if (wanted > log.logStartOffset()) {
-            log.holds().rescue(wanted);
+            holds.rescue(wanted);
         }
     }
 
@@ -133,14 +150,14 @@ final class LogTrimming {
      */
     long letGo(long nowMillis) {
         LogStorage open = log.storage();
-        PartitionSettings settings = log.settings();
+        PartitionSettings settings = log.info().settings();
         if (open == null || !settings.delete()) {
             return -1;
         }
         long end = Math.min(log.highWatermark(), open.endOffset());
         long byExtents = Retention.newStart(open.extents(), settings, end, nowMillis);
         long wanted = Math.min(end, Math.max(byExtents, overdue(open, byExtents, end, nowMillis)));
-        long offset = log.holds().allowed(wanted);
+        long offset = holds.allowed(wanted);
         if (offset > log.logStartOffset()) {
             Refusal refusal = advanceStart(offset);
             if (refusal == null) {
@@ -154,7 +171,7 @@ final class LogTrimming {
         long start = Math.max(byExtents, log.logStartOffset());
         synchronized (overdue) {
             try {
-                return overdue.newStart(open, log.settings(), start, end, nowMillis);
+                return overdue.newStart(open, log.info().settings(), start, end, nowMillis);
             } catch (IOException | RuntimeException e) {
                 LOG.debug("Cannot scan log {} for expired records", id, e); // closed or damaged
                 return -1;

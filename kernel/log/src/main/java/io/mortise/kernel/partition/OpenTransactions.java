@@ -41,8 +41,8 @@ public final class OpenTransactions {
         Map<Partition, FirstSeen> stillOpen = new HashMap<>();
         List<Oldest> old = new ArrayList<>();
         for (PartitionLog log : logs) {
-            long highWatermark = log.status().highWatermark;
-            long offset = log.status().lastStable;
+            long highWatermark = log.highWatermark();
+            long offset = log.lastStableOffset();
             if (offset >= highWatermark) {
                 continue;
             }

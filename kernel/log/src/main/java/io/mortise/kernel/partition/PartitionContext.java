@@ -12,7 +12,7 @@ import io.mortise.spi.runtime.Scheduler;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The services and state shared by all partitions of one {@link LogHost}.
+ * The services and state shared by all partitions of one node.
  *
  * @param files the partition state folder
  * @param budget decides whether a partition may track more producers
@@ -28,7 +28,5 @@ record PartitionContext(
         CallbackDispatchers dispatchers,
         PartitionMetrics metrics,
         DamagedRanges damage,
-        LeadershipListener leadership,
         CommitRule commitRule,
-        EngineFinder engines,
         AtomicReference<MemoryBudget> budget) {}

@@ -6,10 +6,8 @@ package io.mortise.kernel.partition;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.spi.LogId;
-import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
-import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Placement;
@@ -24,98 +22,82 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The implementation of a partition that the rest of the broker uses. {@link Sequencer} appends to
- * the ring in memory, and the engine's writer takes the batches from there through {@link
- * LogRounds}. {@link LogControl} handles opening, closing and the other lifecycle operations that
- * may block.
+ * A partition as the rest of the broker sees it. It connects the parts that implement it: {@link
+ * LogStateMachine} owns the state in memory, {@link LogControl} opens and closes the log, and the
+ * others read, trim and compact it.
  */
 final class PartitionLog implements TransactionalPartition, ReclaimablePartition, UnwatchedReads {
+    private final PartitionInfo info;
     private final PartitionContext context;
-    private final Topic topic;
-    private final LogId id;
-    private final LogStatus status;
-    private final LogRounds rounds;
-    private final LogLeadership leadership;
-    private final Sequencer sequencer;
+    private final LeadershipListener leadership;
+    private final LogStateMachine state;
     private final LogControl control;
     private final LogTrimming trimming;
     private final LogReads reads;
     private final LogCompaction compaction;
     private final RetentionHolds holds;
     private final AdvanceListeners listeners = new AdvanceListeners(this);
-    private final ReentrantLock placing = new ReentrantLock();
     private volatile @Nullable Runnable readWatcher;
-    private volatile PartitionSettings settings;
-    private volatile @Nullable String directoryId;
 
     PartitionLog(
+            PartitionInfo info,
+            int leaderEpoch,
             PartitionContext context,
-            Topic topic,
-            LogId id,
-            PartitionSettings settings,
-            int leaderEpoch) {
+            EngineFinder engines,
+            LeadershipListener leadership) {
+        var events = new Events();
+        this.info = info;
         this.context = context;
-        this.topic = topic;
-        this.id = id;
-        this.settings = settings;
-        this.status = new LogStatus(id, label(), context, leaderEpoch);
-        this.rounds = new LogRounds(this, context);
-        this.leadership = new LogLeadership(this);
-        this.sequencer = new Sequencer(this, context);
-        this.reads = new LogReads(this, context);
-        this.compaction = new LogCompaction(this, context);
-        this.holds = new RetentionHolds(this, context);
-        this.control = new LogControl(this, context);
-        this.trimming = new LogTrimming(this);
+        this.leadership = leadership;
+        this.state = new LogStateMachine(info, context, leaderEpoch, events);
+        this.control = new LogControl(state, context, engines, events);
+        this.trimming = new LogTrimming(this, state, control, context);
+        this.holds = trimming.holds();
+        this.reads = new LogReads(state, context);
+        this.compaction = new LogCompaction(state, control, trimming, context);
     }
 
     // Identity and state.
 
-    /** Names the partition in messages for clients and operators. */
-    String label() {
-        return "topic '" + topic.name() + "' partition " + id.partition();
-    }
-
-    Refusal cannotWrite(String cause) {
-        return new Refusal(Reason.STORAGE_UNAVAILABLE, label() + " cannot be written: " + cause);
+    PartitionInfo info() {
+        return info;
     }
 
     @Override
     public Topic topic() {
-        return topic;
+        return info.topic();
     }
 
     @Override
     public int index() {
-        return id.partition();
+        return logId().partition();
     }
 
     @Override
     public LogId logId() {
-        return id;
+        return info.logId();
     }
 
     @Override
     public int leaderEpoch() {
-        return status.leaderEpoch;
+        return state.leaderEpoch();
     }
 
     @Override
     public long logStartOffset() {
-        return status.logStart;
+        return state.logStartOffset();
     }
 
     @Override
     public long highWatermark() {
-        return status.highWatermark;
+        return state.highWatermark();
     }
 
     @Override
     public long logEndOffset() {
-        return status.logEnd;
+        return state.logEndOffset();
     }
 
     @Override
@@ -142,7 +124,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
     @Override
     public List<Generation> generations() {
-        return status.storage instanceof GenerationChain chain
+        return state.storage() instanceof GenerationChain chain
                 ? chain.links().stream().map(PartitionLog::shown).toList()
                 : List.of();
     }
@@ -164,34 +146,22 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
                 .sum();
     }
 
-    LogStatus status() {
-        return status;
-    }
-
-    LogRounds rounds() {
-        return rounds;
-    }
-
-    LogLeadership leadership() {
-        return leadership;
+    LogStateMachine state() {
+        return state;
     }
 
     @Override
     public long lastStableOffset() {
-        return status.lastStable;
+        return state.lastStableOffset();
     }
 
     @Override
     public List<AbortedTransaction> abortedTransactions(long from, long to) {
-        return status.abortedTransactions(from, to);
+        return state.abortedTransactions(from, to);
     }
 
     LogCompaction compaction() {
         return compaction;
-    }
-
-    RetentionHolds holds() {
-        return holds;
     }
 
     LogControl control() {
@@ -202,47 +172,16 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         return trimming;
     }
 
-    PartitionSettings settings() {
-        return settings;
-    }
-
-    void configure(PartitionSettings changed) {
-        settings = changed;
-    }
-
     /**
      * Returns the id of the directory that stores the partition, or null until it is determined.
      */
     @Nullable String directoryId() {
-        return directoryId;
-    }
-
-    /** Determines the directory that stores the partition and returns its id. May block. */
-    String place(
-            Placements placements,
-            List<io.mortise.kernel.partition.Generation> of,
-            HostedEngine primary)
-            throws IOException {
-        placing.lock();
-        try {
-            String at = placements.place(this, of, primary);
-            if (primary.onDisk() || directoryId == null) {
-                directoryId = at;
-            }
-            return at;
-        } finally {
-            placing.unlock();
-        }
+        return control.generations().directoryId();
     }
 
     /** Returns the open log, or null while there is none. */
     @Nullable LogStorage storage() {
-        return status.storage;
-    }
-
-    /** Returns the refusal that requests receive while there is no open log. */
-    Refusal unavailable() {
-        return status.unavailable;
+        return state.storage();
     }
 
     // Appending.
@@ -256,24 +195,23 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
             Executor executor,
             @Nullable AppendCallback callback,
             Placement placement) {
-        Refusal refusal = AppendCheck.refusal(batches, origin, settings);
+        Refusal refusal = AppendCheck.refusal(batches, origin, info.settings());
         if (refusal != null) {
             context.metrics().refused(refusal.reason());
             return placement.refused(refusal);
         }
-        sequencer.append(batches, null, expectedLeaderEpoch, level, executor, callback, placement);
+        state.append(batches, null, expectedLeaderEpoch, level, executor, callback, placement);
         return count(placement, batches);
     }
 
     @Override
     public @Nullable String fullDisk() {
-        EngineWriter writer = status.writer;
-        return writer != null && writer.disk().isFull() ? writer.disk().fullMessage() : null;
+        return state.fullDisk();
     }
 
     @Override
     public int maxPayloadBytes() {
-        return settings.maxPayloadBytes();
+        return info.settings().maxPayloadBytes();
     }
 
     @Override
@@ -286,7 +224,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
             @Nullable AppendCallback callback) {
         ByteBuf batch = marker.batch(context.clock().wallMillis());
         var placement = new Placement();
-        sequencer.append(
+        state.append(
                 batch,
                 new Sequencer.MarkerAppend(marker, transactionVersion),
                 expectedLeaderEpoch,
@@ -317,7 +255,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
     @Override
     public List<Producer> producers() {
-        return status.producers();
+        return state.producers();
     }
 
     private boolean count(Placement placement, ByteBuf batches) {
@@ -360,25 +298,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
     @Override
     public @Nullable FetchedBatches peekCached(long offset, int maxBytes, Visibility visibility) {
-        if (status.storage == null) {
-            return null;
-        }
-        long end = visibleEnd(visibility);
-        if (offset >= end) {
-            return offset <= status.logEnd ? new EmptyBatches(offset) : null;
-        }
-        if (offset < status.logStart || offset < status.staleBelow) {
-            return null;
-        }
-        return CachedBatches.read(status.ring.chunks(), offset, end, maxBytes);
-    }
-
-    long visibleEnd(Visibility visibility) {
-        return switch (visibility) {
-            case COMMITTED -> status.highWatermark;
-            case STABLE -> status.lastStable;
-            case SEQUENCED -> status.logEnd;
-        };
+        return state.peekCached(offset, maxBytes, visibility);
     }
 
     @Override
@@ -400,7 +320,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
     @Override
     public long readableAfter(long offset) {
-        return context.damage().after(id, offset);
+        return context.damage().after(logId(), offset);
     }
 
     @Override
@@ -416,7 +336,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
     @Override
     public EpochEnd endOffsetOf(int epoch) {
-        return status.endOf(epoch);
+        return state.endOf(epoch);
     }
 
     @Override
@@ -438,7 +358,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
     @Override
     public void reclaimBelow(long offset) {
-        long allowed = Math.min(holds.allowed(offset), status.compactableEnd());
+        long allowed = Math.min(holds.allowed(offset), state.compactableEnd());
         if (!holds.pinsBelow(allowed)) {
             trimming.advanceStart(allowed);
         }
@@ -451,25 +371,19 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
             return false;
         }
         long start = Math.max(extent.baseOffset(), logStartOffset());
-        ExtentThinning.run(this, open, start, extent.endOffset(), needed);
+        ExtentThinning.run(trimming, open, start, extent.endOffset(), needed);
         return true;
-    }
-
-    /** Advances the log start offset and notifies listeners after records were deleted. */
-    void startAdvanced(long offset) {
-        status.startAdvanced(offset);
-        moved();
     }
 
     /** Called when an engine has deleted a generation's records below an offset to free space. */
     void trimmed(int generation, long offset) {
-        if (status.storage instanceof GenerationChain chain
+        if (state.storage() instanceof GenerationChain chain
                 && chain.links().getFirst().generation().number() != generation) {
             // An older generation still determines the partition's start offset.
             return;
         }
         context.metrics().trimmedOffsets.add(Math.max(0, offset - logStartOffset()));
-        startAdvanced(offset);
+        state.startAdvanced(offset);
         holds.passed(offset);
     }
 
@@ -477,26 +391,6 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
     public RetentionHold hold(
             long offset, RetentionHold.Policy policy, RetentionHold.Holder holder) {
         return holds.add(offset, policy, holder);
-    }
-
-    /**
-     * Notifies listeners that an offset or the leadership has changed. Must be called without
-     * holding a lock.
-     */
-    void moved() {
-        listeners.signal();
-    }
-
-    /**
-     * Notifies listeners of an append that ends at {@code offset}. Must be called without holding a
-     * lock.
-     */
-    void appended(long offset) {
-        if (highWatermark() >= offset) {
-            listeners.signal();
-        } else {
-            listeners.signalAppended();
-        }
     }
 
     @Override
@@ -507,8 +401,54 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
     @Override
     public String toString() {
-        return id.tenant().equals(TenantId.DEFAULT)
-                ? label()
-                : label() + " of tenant '" + id.tenant().name() + "'";
+        return info.toString();
+    }
+
+    /** Passes the events of one part on to the others. */
+    private final class Events implements LogStateMachine.Listener, LogControl.Listener {
+        @Override
+        public void changed() {
+            listeners.signal();
+        }
+
+        @Override
+        public void appended() {
+            listeners.signalAppended();
+        }
+
+        @Override
+        public void offsetsLow() {
+            ForeignExecutors.on(context.scheduler()::execute, control::reserve);
+        }
+
+        @Override
+        public void snapshotDue() {
+            ForeignExecutors.on(context.scheduler()::execute, control::snapshot);
+        }
+
+        @Override
+        public void failed(Refusal why, boolean roundSucceeded) {
+            context.scheduler().execute(() -> control.failed(why, roundSucceeded));
+        }
+
+        @Override
+        public void opened(LogStorage storage) throws IOException {
+            compaction.opened(storage);
+        }
+
+        @Override
+        public void leadershipWon() {
+            leadership.won(PartitionLog.this);
+        }
+
+        @Override
+        public void leadershipLost(Refusal why) {
+            leadership.lost(PartitionLog.this, why);
+        }
+
+        @Override
+        public void deleted() throws IOException {
+            compaction.deleted();
+        }
     }
 }

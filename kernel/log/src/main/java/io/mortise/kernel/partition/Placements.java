@@ -45,7 +45,7 @@ final class Placements {
      * @param primary the data directory's instance of one of the partition's engines
      * @throws IOException if the directory cannot be determined or recorded
      */
-    String place(PartitionLog log, List<Generation> of, HostedEngine primary) throws IOException {
+    String place(PartitionInfo log, List<Generation> of, HostedEngine primary) throws IOException {
         LogId id = log.logId();
         String at = known.get(id);
         if (at != null || !primary.onDisk() || context.directories().onlyPrimary()) {
@@ -62,7 +62,7 @@ final class Placements {
         return at;
     }
 
-    private String placeNew(PartitionLog log, String engine) throws IOException {
+    private String placeNew(PartitionInfo log, String engine) throws IOException {
         if (log.topic().internal()) {
             return LogDirectory.PRIMARY;
         }
@@ -161,7 +161,7 @@ final class Placements {
     }
 
     /** Removes the assignment of a deleted partition. */
-    void forget(PartitionLog log) {
+    void forget(PartitionInfo log) {
         String at = known.remove(log.logId());
         if (at != null && !log.topic().internal()) {
             count(at, -1);

@@ -50,7 +50,7 @@ final class ReplayBound {
                         .toList();
         for (Backlog next : largest) {
             if (excess > 0 && next.bytes() > 0) {
-                next.log().status().wantPicture();
+                next.log().state().requestSnapshot();
                 next.log().control().snapshot();
                 excess -= next.bytes();
             }
@@ -58,6 +58,6 @@ final class ReplayBound {
     }
 
     private static long bytes(PartitionLog log) {
-        return log.status().bytesToReplay();
+        return log.state().bytesToReplay();
     }
 }

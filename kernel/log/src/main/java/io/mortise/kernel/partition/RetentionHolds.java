@@ -4,6 +4,7 @@
 package io.mortise.kernel.partition;
 
 import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.RetentionHold;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
@@ -18,12 +19,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 
 /** The holds that readers have placed on one partition against its retention. Thread-safe. */
 final class RetentionHolds {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionHolds.class);
 
-    private final PartitionLog partition;
+    private final Partition partition;
+
+    /** Applies retention at the given time, after a rescue has allowed it to continue. */
+    private final LongConsumer retention;
+
     private final Clock clock;
     private final Scheduler scheduler;
     private final PartitionMetrics metrics;
@@ -32,7 +38,8 @@ final class RetentionHolds {
     /** The number of open registrations from {@link #stay}. */
     private final AtomicInteger staying = new AtomicInteger();
 
-    RetentionHolds(PartitionLog partition, PartitionContext context) {
+    RetentionHolds(Partition partition, PartitionContext context, LongConsumer retention) {
+        this.retention = retention;
         this.partition = partition;
         this.clock = context.clock();
         this.scheduler = context.scheduler();
@@ -154,7 +161,7 @@ final class RetentionHolds {
             }
             rescuing.set(false);
             if (failure == null) {
-                scheduler.execute(() -> partition.trimming().letGo(clock.wallMillis()));
+                scheduler.execute(() -> retention.accept(clock.wallMillis()));
             }
         }
 

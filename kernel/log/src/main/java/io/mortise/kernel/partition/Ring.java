@@ -14,14 +14,14 @@ import java.util.Arrays;
 final class Ring {
     private static final RingChunk[] NONE = {};
 
-    private final LogStatus owner;
+    private final RingChunk.Owner owner;
     private final RingMemory memory;
     private final int smallestChunkBytes;
     private final int largestChunkBytes;
     private volatile int nextChunkBytes;
     private volatile RingChunk[] chunks = NONE;
 
-    Ring(LogStatus owner, RingMemory memory, int smallestChunkBytes, int largestChunkBytes) {
+    Ring(RingChunk.Owner owner, RingMemory memory, int smallestChunkBytes, int largestChunkBytes) {
         this.owner = owner;
         this.memory = memory;
         this.smallestChunkBytes = smallestChunkBytes;
@@ -92,15 +92,11 @@ final class Ring {
         return -1;
     }
 
-    /** Adds the chunks with unwritten batches to {@code run} until it is full. */
-    void gather(WriteRun run) {
-        RingChunk[] now = chunks;
-        int first = now.length;
-        while (first > 0 && !now[first - 1].fullyWritten()) {
-            first--;
+    long unwrittenBytes() {
+        long unwritten = 0;
+        for (RingChunk chunk : chunks) {
+            unwritten += chunk.limit() - chunk.writtenPosition();
         }
-        for (int i = first; i < now.length && !run.full(); i++) {
-            run.add(now[i]);
-        }
+        return unwritten;
     }
 }

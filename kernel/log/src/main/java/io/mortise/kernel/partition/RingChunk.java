@@ -16,6 +16,15 @@ import java.nio.ByteBuffer;
  * lock while they hold a reference.
  */
 final class RingChunk {
+    /** The partition whose ring contains a chunk. */
+    interface Owner {
+        /**
+         * Evicts the chunk if it is the oldest in the ring and fully written, and returns true if
+         * it did. The caller must not hold the lock of another partition.
+         */
+        boolean evict(RingChunk chunk);
+    }
+
     private static final VarHandle REFERENCES;
 
     static {
@@ -30,8 +39,7 @@ final class RingChunk {
     /** The minimum number of bytes between two index entries. */
     private static final int INDEX_INTERVAL_BYTES = 1024;
 
-    /** The partition whose ring contains this chunk. */
-    final LogStatus owner;
+    final Owner owner;
 
     /** The underlying buffer, which is released with the last reference. */
     final ByteBuf memory;
@@ -64,7 +72,7 @@ final class RingChunk {
     @SuppressWarnings("unused") // accessed through REFERENCES
     private volatile int references = 1;
 
-    RingChunk(LogStatus owner, ByteBuf memory, int capacity, long baseOffset) {
+    RingChunk(Owner owner, ByteBuf memory, int capacity, long baseOffset) {
         this.owner = owner;
         this.memory = memory;
         this.capacity = capacity;

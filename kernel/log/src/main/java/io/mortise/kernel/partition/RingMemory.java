@@ -67,7 +67,7 @@ final class RingMemory {
     }
 
     /** Allocates a chunk for {@code owner}, or returns null if it would exceed the budget. */
-    @Nullable RingChunk allocate(LogStatus owner, int bytes, long baseOffset) {
+    @Nullable RingChunk allocate(RingChunk.Owner owner, int bytes, long baseOffset) {
         long used = usedBytes.addAndGet(bytes);
         if (used > budgetBytes && used > bytes) {
             usedBytes.addAndGet(-bytes);
@@ -110,7 +110,7 @@ final class RingMemory {
     }
 
     private static boolean givenUp(RingChunk chunk) {
-        return chunk.dropped || (chunk.fullyWritten() && chunk.owner.giveUp(chunk));
+        return chunk.dropped || (chunk.fullyWritten() && chunk.owner.evict(chunk));
     }
 
     /** Evicts the written chunks that have had no appends since {@code beforeNanos}. */

@@ -28,7 +28,7 @@ import java.util.List;
 final class TimestampSearch {
     private static final int READ_BYTES = 256 << 10;
 
-    private final PartitionLog log;
+    private final LogStateMachine log;
     private final LogReads reads;
     private final PartitionContext context;
     private final RecordCursor cursor = new RecordCursor();
@@ -36,7 +36,7 @@ final class TimestampSearch {
     private long timestampMillis = -1;
     private int leaderEpoch = -1;
 
-    TimestampSearch(PartitionLog log, LogReads reads, PartitionContext context) {
+    TimestampSearch(LogStateMachine log, LogReads reads, PartitionContext context) {
         this.log = log;
         this.reads = reads;
         this.context = context;
@@ -147,7 +147,7 @@ final class TimestampSearch {
         if (records == null) {
             throw new RefusedException(
                     Reason.CORRUPT,
-                    log.label()
+                    log.info().label()
                             + ": cannot decompress the batch at offset "
                             + BatchHeader.baseOffset(batches, at)
                             + ": "

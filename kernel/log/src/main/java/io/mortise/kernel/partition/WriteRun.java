@@ -23,7 +23,7 @@ final class WriteRun {
      */
     private static final int MAX_BYTES = 8 << 20;
 
-    @Nullable LogRounds log;
+    @Nullable LogStateMachine log;
     @Nullable LogStorage storage;
     Durability durability = Durability.DISK;
     int leaderEpoch;
@@ -35,15 +35,28 @@ final class WriteRun {
     private int[] limits = new int[4];
     private long[] ends = new long[4];
 
-    void begin(LogRounds owner, LogStorage target, Durability level, int epoch) {
+    void begin(LogStateMachine owner, LogStorage target, Durability level, int epoch) {
         log = owner;
         storage = target;
         durability = level;
         leaderEpoch = epoch;
     }
 
-    /** Adds the unwritten part of {@code chunk}. The caller must hold the partition's lock. */
-    void add(RingChunk chunk) {
+    /**
+     * Adds the unwritten batches of a ring's chunks until the run is full. The caller must hold the
+     * partition's lock.
+     */
+    void addUnwritten(RingChunk[] ring) {
+        int first = ring.length;
+        while (first > 0 && !ring[first - 1].fullyWritten()) {
+            first--;
+        }
+        for (int i = first; i < ring.length && bytes < MAX_BYTES; i++) {
+            add(ring[i]);
+        }
+    }
+
+    private void add(RingChunk chunk) {
         if (count == chunks.length) {
             chunks = Arrays.copyOf(chunks, count * 2);
             limits = Arrays.copyOf(limits, count * 2);
@@ -55,10 +68,6 @@ final class WriteRun {
         records += (int) (ends[count] - chunk.writtenOffset());
         bytes += limits[count] - chunk.writtenPosition();
         count++;
-    }
-
-    boolean full() {
-        return bytes >= MAX_BYTES;
     }
 
     boolean isEmpty() {
@@ -98,8 +107,8 @@ final class WriteRun {
         count = 0;
     }
 
-    LogRounds log() {
-        LogRounds now = log;
+    LogStateMachine log() {
+        LogStateMachine now = log;
         if (now == null) {
             throw new IllegalStateException(
                     "the write run has no partition because begin() was not called");

@@ -60,7 +60,7 @@ final class CommitRuleTest {
         world.settle();
         world.scheduler.advanceNanos(MINUTE);
         world.settle();
-        assertThat(log.status().ring.chunks()).isEmpty();
+        assertThat(log.state().cachedFrom()).as("start of the ring").isEqualTo(log.logEndOffset());
     }
 
     @ParameterizedTest
@@ -226,7 +226,7 @@ final class CommitRuleTest {
         AppendResult next = world.append(log, Batches.of("next"));
         assertThat(next.baseOffset()).isEqualTo(1);
         world.settle();
-        log.rounds().committed(epoch, 2); // of what had that offset before
+        log.state().commit(epoch, 2); // of what had that offset before
         assertThat(log.highWatermark()).isEqualTo(1);
         rule.commit(log, 2);
         assertThat(log.highWatermark()).isEqualTo(2);

@@ -196,12 +196,23 @@ final class GenerationsTest {
         assertThat(read(log)).isEqualTo(offsets(7, 11));
     }
 
+    /** No transition of a single node lowers the high watermark below written records. */
+    private static void lowerHighWatermark(PartitionLog log, long offset) {
+        try {
+            var highWatermark = LogStateMachine.class.getDeclaredField("highWatermark");
+            highWatermark.setAccessible(true);
+            highWatermark.setLong(log.state(), offset);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError(e.getMessage(), e);
+        }
+    }
+
     /**
      * Fails a round as if {@code offset} were all that is agreed on: one node alone never cuts past
      * the round under way, a follower will.
      */
     private void cut(PartitionLog log, long offset) {
-        log.status().highWatermark = offset;
+        lowerHighWatermark(log, offset);
         world.engine.failNext(MemoryEngine.Failure.FLUSH, 1);
         world.append(log, Batches.of("lost"));
         world.settle();
@@ -318,10 +329,10 @@ final class GenerationsTest {
         PartitionLog log = world.open(0);
         world.topic.with(Durability.MEMORY);
         move("forgetting");
-        log.status().reserved(log.logEndOffset() + 10);
+        log.state().offsetsReserved(log.logEndOffset() + 10);
         assertThat(PartitionLogTest.reason(world.append(log, Batches.of("a"))))
                 .isEqualTo(Reason.BUSY);
-        log.status().reserved(log.logEndOffset() + 1_000);
+        log.state().offsetsReserved(log.logEndOffset() + 1_000);
         append(log, 1);
         assertThat(world.append(log, Batches.of("x".repeat(2_000))).baseOffset()).isEqualTo(1);
     }

@@ -151,7 +151,7 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
     /** Gives all memory back, as the death of the process does. */
     @Override
     public void close() {
-        opened.forEach(log -> log.leadership().down());
+        opened.forEach(log -> log.state().closed());
         opened.clear();
     }
 

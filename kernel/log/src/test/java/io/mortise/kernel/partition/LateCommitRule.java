@@ -16,8 +16,8 @@ import java.util.Map;
  */
 final class LateCommitRule implements CommitRule {
     private final CommitRule local = new LocalCommitRule();
-    private final Map<PartitionLog, Part> due = new HashMap<>();
-    private final Map<PartitionLog, Part> committed = new HashMap<>();
+    private final Map<LogStateMachine, Part> due = new HashMap<>();
+    private final Map<LogStateMachine, Part> committed = new HashMap<>();
 
     /** Whether {@link #commitAll} does nothing. */
     boolean holds;
@@ -32,7 +32,7 @@ final class LateCommitRule implements CommitRule {
     }
 
     @Override
-    public boolean commits(PartitionLog log, long end, Progress progress, Durability asked) {
+    public boolean commits(LogStateMachine log, long end, Progress progress, Durability asked) {
         check(log);
         if (local.commits(log, end, progress, asked)) {
             due.merge(log, new Part(log.leaderEpoch(), end), Part::with);
@@ -40,7 +40,7 @@ final class LateCommitRule implements CommitRule {
         return false;
     }
 
-    private void check(PartitionLog log) {
+    private void check(LogStateMachine log) {
         Part now = new Part(log.leaderEpoch(), log.highWatermark());
         Part known = committed.get(log);
         if (known != null && known.leaderEpoch == now.leaderEpoch) {
@@ -55,7 +55,7 @@ final class LateCommitRule implements CommitRule {
         if (holds || due.isEmpty()) {
             return false;
         }
-        Map<PartitionLog, Part> now = Map.copyOf(due);
+        Map<LogStateMachine, Part> now = Map.copyOf(due);
         due.clear();
         now.forEach(this::commit);
         return true;
@@ -63,12 +63,12 @@ final class LateCommitRule implements CommitRule {
 
     /** Commits what is below {@code end}, and leaves the rest due. */
     void commit(PartitionLog log, long end) {
-        commit(log, new Part(log.leaderEpoch(), end));
+        commit(log.state(), new Part(log.leaderEpoch(), end));
     }
 
-    private void commit(PartitionLog log, Part part) {
+    private void commit(LogStateMachine log, Part part) {
         check(log);
         committed.merge(log, part, Part::with);
-        log.rounds().committed(part.leaderEpoch, part.end);
+        log.commit(part.leaderEpoch, part.end);
     }
 }

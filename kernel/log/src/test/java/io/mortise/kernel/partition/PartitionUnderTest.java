@@ -103,7 +103,7 @@ public final class PartitionUnderTest implements AutoCloseable {
         world.scheduler.advanceNanos(MINUTE_NANOS);
         world.scheduler.advanceNanos(MINUTE_NANOS);
         world.settle();
-        long end = log.status().compactableEnd();
+        long end = log.state().compactableEnd();
         log.compaction().run(new CompactionPlan(dirtyFrom, end, 1), nowMillis);
     }
 

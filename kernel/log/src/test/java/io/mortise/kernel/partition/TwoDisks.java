@@ -160,7 +160,7 @@ final class TwoDisks implements LeadershipListener, AutoCloseable {
 
     @Override
     public void close() {
-        opened.values().forEach(log -> log.leadership().down());
+        opened.values().forEach(log -> log.state().closed());
         opened.clear();
         loop.clear();
         host = null;

@@ -5,7 +5,7 @@ package io.mortise.bench.storage;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.partition.LeadershipListener;
 import io.mortise.kernel.partition.LogHost;
-import io.mortise.kernel.partition.PartitionOptions;
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.SystemClock;

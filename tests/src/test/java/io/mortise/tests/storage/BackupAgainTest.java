@@ -11,7 +11,7 @@ import io.mortise.kernel.backup.BackupSource;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.partition.LogHost;
-import io.mortise.kernel.partition.PartitionOptions;
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.backup;
 
-import io.mortise.kernel.partition.GenerationFile;
+import io.mortise.kernel.partition.engine.GenerationFile;
 import io.mortise.spi.Durability;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.record.BatchHeader;

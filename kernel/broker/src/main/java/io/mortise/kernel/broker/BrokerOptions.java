@@ -8,7 +8,7 @@ import io.mortise.kernel.config.LogsConfig;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.config.UsersFileMode;
 import io.mortise.kernel.connector.settings.SecretReferences;
-import io.mortise.kernel.partition.PartitionOptions;
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.plugin.BundleTrust;
 import io.mortise.kernel.plugin.OfferedBundles;
 import io.mortise.kernel.plugin.TrustedKeys;

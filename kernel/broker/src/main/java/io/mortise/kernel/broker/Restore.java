@@ -17,7 +17,7 @@ import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.metrics.BrokerMetrics;
-import io.mortise.kernel.partition.EpochFloor;
+import io.mortise.kernel.partition.file.EpochFloor;
 import io.mortise.kernel.plugin.BundleStore;
 import io.mortise.kernel.plugin.LifecycleLimits;
 import io.mortise.kernel.plugin.PluginHost;

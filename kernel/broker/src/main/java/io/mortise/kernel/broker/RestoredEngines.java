@@ -6,7 +6,7 @@ import io.mortise.kernel.backup.BackedUpLog;
 import io.mortise.kernel.backup.LogRestoration;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectory;
-import io.mortise.kernel.partition.PlaceFile;
+import io.mortise.kernel.partition.engine.PlaceFile;
 import io.mortise.kernel.plugin.PluginActivator;
 import io.mortise.kernel.plugin.PluginScope;
 import io.mortise.kernel.runtime.DiskFileLayer;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.partition.LogHost;
-import io.mortise.kernel.partition.PartitionOptions;
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.kernel.topic.BrokerTopics;

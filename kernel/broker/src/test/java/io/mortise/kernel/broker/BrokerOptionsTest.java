@@ -5,7 +5,7 @@ package io.mortise.kernel.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.config.BrokerConfigReader;
-import io.mortise.kernel.partition.PartitionOptions;
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.runtime.Heap;
 
 import org.junit.jupiter.api.Test;

@@ -17,7 +17,7 @@ import io.mortise.kernel.metadata.MetadataRecord.ConnectorPut;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.partition.LeadershipListener;
 import io.mortise.kernel.partition.LogHost;
-import io.mortise.kernel.partition.PartitionOptions;
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.postings.Postings;

@@ -3,6 +3,29 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.partition.callback.CallbackDispatchers;
+import io.mortise.kernel.partition.core.CommitRule;
+import io.mortise.kernel.partition.core.DamagedRange;
+import io.mortise.kernel.partition.core.DamagedRanges;
+import io.mortise.kernel.partition.core.DiskGuard;
+import io.mortise.kernel.partition.engine.EngineFinder;
+import io.mortise.kernel.partition.core.EngineWriter;
+import io.mortise.kernel.partition.file.EpochFloor;
+import io.mortise.kernel.partition.settings.Generation;
+import io.mortise.kernel.partition.engine.HostedEngine;
+import io.mortise.kernel.partition.engine.HostedEngines;
+import io.mortise.kernel.partition.core.LocalCommitRule;
+import io.mortise.kernel.partition.engine.LogDeletions;
+import io.mortise.kernel.partition.engine.LogLocation;
+import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.settings.PartitionInfo;
+import io.mortise.kernel.partition.core.PartitionMetrics;
+import io.mortise.kernel.partition.settings.PartitionOptions;
+import io.mortise.kernel.partition.settings.PartitionSettings;
+import io.mortise.kernel.partition.engine.Placements;
+import io.mortise.kernel.partition.ring.RingMemory;
+import io.mortise.kernel.partition.engine.StorageContexts;
+
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.spi.Durability;
@@ -449,7 +472,7 @@ public final class LogHost implements AutoCloseable {
         return log;
     }
 
-    /** Provides the engine lookups and deletions that {@link Generations} needs. */
+    /** Provides the engine lookups and deletions that {@code Generations} needs. */
     private final class Found implements EngineFinder {
         @Override
         public HostedEngine find(LogLocation location, List<Generation> of, String name)

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.partition.settings.PartitionOptions;
+
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

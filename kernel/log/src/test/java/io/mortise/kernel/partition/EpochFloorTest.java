@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.partition.file.EpochFloor;
+import io.mortise.kernel.partition.settings.PartitionOptions;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

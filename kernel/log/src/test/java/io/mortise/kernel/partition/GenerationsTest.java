@@ -3,6 +3,9 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.partition.engine.GenerationFile;
+import io.mortise.kernel.partition.core.LogStateMachine;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.partition.core.CommitRule;
+
 import java.util.List;
 
 /**

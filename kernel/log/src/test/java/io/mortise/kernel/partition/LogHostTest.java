@@ -3,6 +3,10 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.partition.settings.PartitionOptions;
+import io.mortise.kernel.partition.producer.PartitionState;
+import io.mortise.kernel.partition.lifecycle.StateFile;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -3,6 +3,10 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.partition.core.CommitRule;
+import io.mortise.kernel.partition.core.LocalCommitRule;
+import io.mortise.kernel.partition.settings.PartitionOptions;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.spi.Durability;

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.partition.settings.PartitionOptions;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.partition.MemoryEngine.Failure;

@@ -3,6 +3,9 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.partition.core.EngineWriter;
+import io.mortise.kernel.partition.settings.PartitionOptions;
+
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.directory.LogDirectoryIdentity;

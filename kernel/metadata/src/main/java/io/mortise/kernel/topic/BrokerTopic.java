@@ -5,7 +5,7 @@ package io.mortise.kernel.topic;
 import io.mortise.kernel.metadata.GenerationEntry;
 import io.mortise.kernel.metadata.PartitionEntry;
 import io.mortise.kernel.metadata.TopicEntry;
-import io.mortise.kernel.partition.GenerationalTopic;
+import io.mortise.kernel.partition.settings.GenerationalTopic;
 import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.TenantId;

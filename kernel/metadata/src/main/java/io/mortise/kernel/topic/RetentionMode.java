@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
-import io.mortise.kernel.partition.GenerationalTopic;
+import io.mortise.kernel.partition.settings.GenerationalTopic;
 import io.mortise.spi.broker.Topic;
 
 import java.util.Locale;

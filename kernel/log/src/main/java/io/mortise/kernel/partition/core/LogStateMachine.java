@@ -1,0 +1,840 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.partition.core;
+
+import io.mortise.kernel.partition.ring.CachedBatches;
+import io.mortise.kernel.partition.callback.CallbackDispatcher;
+import io.mortise.kernel.partition.callback.CallbackQueue;
+import io.mortise.kernel.partition.callback.CallbackQueues;
+import io.mortise.kernel.partition.ring.EmptyBatches;
+import io.mortise.kernel.partition.producer.LogState;
+import io.mortise.kernel.partition.settings.PartitionInfo;
+import io.mortise.kernel.partition.settings.PartitionOptions;
+import io.mortise.kernel.partition.producer.PartitionState;
+import io.mortise.kernel.partition.ring.Ring;
+import io.mortise.kernel.partition.ring.RingChunk;
+
+import io.mortise.kernel.compaction.LastBatches;
+import io.mortise.kernel.partition.callback.CallbackQueue.CallbackBatch;
+import io.mortise.kernel.partition.core.CommitRule.Progress;
+import io.mortise.kernel.partition.core.Sequencer.MarkerAppend;
+import io.mortise.spi.Durability;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.AckLevel;
+import io.mortise.spi.broker.FetchedBatches;
+import io.mortise.spi.broker.Partition.AbortedTransaction;
+import io.mortise.spi.broker.Partition.AppendCallback;
+import io.mortise.spi.broker.Partition.EpochEnd;
+import io.mortise.spi.broker.Partition.Producer;
+import io.mortise.spi.broker.Partition.Visibility;
+import io.mortise.spi.broker.Placement;
+import io.mortise.spi.storage.LogStorage;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/**
+ * Owns the in-memory state of one partition: its phase, offsets, ring, producer state and pending
+ * append callbacks. The state changes only through the methods of this class, under a private lock
+ * that is never held during I/O or while a {@link Listener} or a callback runs. The offsets can be
+ * read without the lock.
+ *
+ * <pre>
+ * DOWN --awaitOpening--&gt; RECOVERING --lead--&gt; LEADING --retire--&gt; CLOSING --closed--&gt; DOWN
+ *                            ^                   |
+ *                            +----roundFailed----+
+ * </pre>
+ */
+public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Owner {
+    private static final Logger LOG = LoggerFactory.getLogger(LogStateMachine.class);
+
+    /** The number of offsets that are reserved at a time for a non-persistent engine. */
+    public static final long RESERVED_OFFSETS = 1L << 24;
+
+    /** Reacts to state changes. Called without the lock, on any thread, and must not block. */
+    public interface Listener {
+        /** Called when an offset or the leadership has changed. */
+        void changed();
+
+        /** Called when an append has advanced the log end offset but not the high watermark. */
+        void appended();
+
+        /** Called when more offsets must be reserved and passed to {@link #offsetsReserved}. */
+        void offsetsLow();
+
+        /** Called when {@link #takeSnapshot} has a snapshot to return. */
+        void snapshotDue();
+
+        /**
+         * Called when a write has failed and the log must be reopened.
+         *
+         * @param roundSucceeded true if an earlier round in the same leader epoch succeeded
+         */
+        void failed(Refusal why, boolean roundSucceeded);
+    }
+
+    private enum Phase {
+        /** The log has not been opened yet, has been closed, or has no engine. */
+        DOWN,
+        LEADING,
+        /** The log is waiting to be opened, for example after a failed round. */
+        RECOVERING,
+        /** The log refuses new appends, but sequenced batches are still written. */
+        CLOSING
+    }
+
+    private final PartitionInfo info;
+    private final PartitionContext context;
+    private final Listener listener;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private volatile int leaderEpoch;
+    private volatile long logStart;
+    private volatile long highWatermark;
+    private volatile long lastStable;
+    private volatile long logEnd;
+    private volatile long writtenOffset;
+
+    /** Reads below this offset bypass the ring, whose copies predate a compaction. */
+    private volatile long staleBelow;
+
+    private volatile @Nullable LogStorage storage;
+    private volatile @Nullable EngineWriter writer;
+    private volatile Refusal unavailable;
+
+    // Guarded by the lock.
+    private final Ring ring;
+    private final LogState state;
+    private final Sequencer sequencer;
+    private final CallbackQueues callbacks;
+    private Phase phase = Phase.DOWN;
+
+    /** The end of the reserved offsets. Offsets at or above it must not be assigned yet. */
+    private long offsetBound = Long.MAX_VALUE;
+
+    /** True while a reservation of more offsets is in progress. */
+    private boolean reserving;
+
+    /** True once a round in this leader epoch has reached the topic's durability level. */
+    private boolean roundSucceeded;
+
+    /** True while the partition is in the writer's stack. */
+    private boolean queued;
+
+    /** True while new batches are held in the ring for an engine change. */
+    private boolean heldBack;
+
+    /** A failure outside of a round, until the writer handles it. */
+    private @Nullable IOException failure;
+
+    /** The link of the writer's stack of partitions. It belongs to {@link EngineWriter}. */
+    @Nullable LogStateMachine nextDirty;
+
+    public LogStateMachine(
+            PartitionInfo info, PartitionContext context, int leaderEpoch, Listener listener) {
+        PartitionOptions options = context.options();
+        this.info = info;
+        this.context = context;
+        this.listener = listener;
+        this.leaderEpoch = leaderEpoch;
+        this.ring =
+                new Ring(
+                        this,
+                        context.memory(),
+                        options.smallestChunkBytes(),
+                        options.largestChunkBytes());
+        this.state = new LogState(options.snapshotBytes());
+        this.sequencer = new Sequencer(info, context, ring, state);
+        this.callbacks = new CallbackQueues(this, context.dispatchers());
+        this.unavailable =
+                new Refusal(Reason.NOT_READY, info.label() + " is being opened. Try again");
+    }
+
+    // Queries that do not take the lock.
+
+    public PartitionInfo info() {
+        return info;
+    }
+
+    public int leaderEpoch() {
+        return leaderEpoch;
+    }
+
+    public long logStartOffset() {
+        return logStart;
+    }
+
+    public long highWatermark() {
+        return highWatermark;
+    }
+
+    public long lastStableOffset() {
+        return lastStable;
+    }
+
+    public long logEndOffset() {
+        return logEnd;
+    }
+
+    /** Returns the offset after the last record that has been written to the engine. */
+    public long writtenOffset() {
+        return writtenOffset;
+    }
+
+    public long visibleEnd(Visibility visibility) {
+        return switch (visibility) {
+            case COMMITTED -> highWatermark;
+            case STABLE -> lastStable;
+            case SEQUENCED -> logEnd;
+        };
+    }
+
+    /** Returns the open log, or null while there is none. */
+    public @Nullable LogStorage storage() {
+        return storage;
+    }
+
+    /** Returns the refusal that requests receive while there is no open log. */
+    public Refusal unavailable() {
+        return unavailable;
+    }
+
+    /** Returns the message for clients if the partition's disk is full, and null otherwise. */
+    public @Nullable String fullDisk() {
+        EngineWriter target = writer;
+        return target != null && target.disk().isFull() ? target.disk().fullMessage() : null;
+    }
+
+    /** Reads from the ring. Returns null if the read needs the engine. */
+    public @Nullable FetchedBatches peekCached(long offset, int maxBytes, Visibility visibility) {
+        if (storage == null) {
+            return null;
+        }
+        long end = visibleEnd(visibility);
+        if (offset >= end) {
+            return offset <= logEnd ? new EmptyBatches(offset) : null;
+        }
+        if (offset < logStart || offset < staleBelow) {
+            return null;
+        }
+        return CachedBatches.read(ring.chunks(), offset, end, maxBytes);
+    }
+
+    /**
+     * Returns the first offset that readers may still get from the ring in its uncompacted form.
+     */
+    public long cachedFrom() {
+        RingChunk[] chunks = ring.chunks();
+        return chunks.length == 0 ? logEnd : Math.max(staleBelow, chunks[0].baseOffset);
+    }
+
+    // Queries that take the lock.
+
+    /** Returns true if the partition accepts appends. */
+    public boolean isLeading() {
+        return locked(() -> phase == Phase.LEADING);
+    }
+
+    /** Returns true if the partition is waiting to be opened, after a failure or for an engine. */
+    public boolean isRecovering() {
+        return locked(() -> phase == Phase.RECOVERING);
+    }
+
+    /** Returns true if the partition is not queued for a round. */
+    public boolean isSettled() {
+        return locked(() -> !queued);
+    }
+
+    public EpochEnd endOf(int epoch) {
+        return locked(() -> state.endOf(epoch, logEnd));
+    }
+
+    public List<AbortedTransaction> abortedTransactions(long from, long to) {
+        return locked(() -> state.transactions().aborted(from, to));
+    }
+
+    public List<Producer> producers() {
+        return locked(state::producers);
+    }
+
+    /**
+     * Returns the offset at which compaction must stop. Later records may be uncommitted, unwritten
+     * or part of an open transaction.
+     */
+    public long compactableEnd() {
+        return locked(() -> Math.min(lastStable, writtenOffset));
+    }
+
+    public LastBatches lastBatches() {
+        return locked(() -> state.lastBatches(Math.min(lastStable, writtenOffset)));
+    }
+
+    /**
+     * Returns the bytes appended since the last snapshot, or 0 while no snapshot can be written
+     * because the partition is not the leader.
+     */
+    public long bytesToReplay() {
+        return locked(() -> phase == Phase.LEADING ? state.bytesSinceSnapshot() : 0L);
+    }
+
+    // Gaining and losing leadership.
+
+    /** Marks the partition as waiting for an engine or for the next attempt to open it. */
+    public void awaitOpening(Refusal why) {
+        update(
+                () -> {
+                    unavailable = why;
+                    if (phase == Phase.DOWN) {
+                        phase = Phase.RECOVERING;
+                    }
+                });
+    }
+
+    /** Records that there is no open log until the next {@link #lead}, and why. */
+    public void withoutStorage(Refusal why) {
+        storage = null;
+        unavailable = why;
+        listener.changed();
+    }
+
+    /**
+     * Makes the partition the leader. After a failed round, batches acknowledged at durability
+     * {@code MEMORY} are still in the ring, and writing resumes with them at the engine's end
+     * offset.
+     *
+     * @param holdsBack true to hold new batches in the ring for an engine change, as {@link
+     *     #holdBack} does
+     */
+    public void lead(
+            EngineWriter target,
+            LogStorage opened,
+            PartitionState recovered,
+            int epoch,
+            boolean holdsBack) {
+        lock.lock();
+        try {
+            writer = target;
+            storage = opened;
+            leaderEpoch = epoch;
+            logStart = opened.startOffset();
+            boolean resumes = logEnd > writtenOffset && writtenOffset == opened.endOffset();
+            if (!resumes) {
+                startAt(opened.endOffset(), recovered);
+            }
+            state.lead(epoch, logEnd);
+            updateLastStableOffset();
+            roundSucceeded = false;
+            failure = null;
+            heldBack = holdsBack;
+            phase = Phase.LEADING;
+            if (resumes) {
+                enqueue(target);
+            }
+        } finally {
+            lock.unlock();
+        }
+        target.wake();
+        listener.changed();
+    }
+
+    private void startAt(long end, PartitionState recovered) {
+        discardUnwritten(unavailable);
+        state.become(recovered);
+        staleBelow = 0;
+        logEnd = end;
+        writtenOffset = end;
+        highWatermark = end;
+    }
+
+    /**
+     * Stops accepting appends. Batches that are already sequenced are still written.
+     *
+     * @return the writer that the caller must wait for, or null if the log is not open
+     */
+    public @Nullable EngineWriter retire(Refusal why) {
+        return locked(
+                () -> {
+                    unavailable = why;
+                    phase = writes() ? Phase.CLOSING : Phase.DOWN;
+                    return writer;
+                });
+    }
+
+    /**
+     * Marks the partition as closed and fails its pending appends. The partition must already be
+     * detached from its writer.
+     */
+    public void closed() {
+        List<CallbackDispatcher> touched = new ArrayList<>();
+        update(
+                () -> {
+                    phase = Phase.DOWN;
+                    heldBack = false;
+                    discardUnwritten(unavailable);
+                    writer = null;
+                    storage = null;
+                    scheduleCallbacks(touched);
+                    callbacks.clear();
+                });
+        touched.forEach(CallbackDispatcher::fire);
+        listener.changed();
+    }
+
+    // Changing engines.
+
+    /**
+     * Holds new batches in the ring instead of writing them. A round in progress still completes.
+     *
+     * @return the writer whose round the caller must wait for, or null if the partition is not the
+     *     leader
+     */
+    public @Nullable EngineWriter holdBack() {
+        return locked(
+                () -> {
+                    heldBack = phase == Phase.LEADING;
+                    return heldBack ? writer : null;
+                });
+    }
+
+    /** Resumes writing with {@code target}, starting with the batches held in the ring. */
+    public void resume(EngineWriter target) {
+        lock.lock();
+        try {
+            heldBack = false;
+            EngineWriter before = writer;
+            if (before == null) {
+                return;
+            }
+            long unwritten = ring.unwrittenBytes();
+            before.addUnwritten(-unwritten);
+            target.addUnwritten(unwritten);
+            writer = target;
+            if (writes() && logEnd > writtenOffset) {
+                enqueue(target);
+            }
+        } finally {
+            lock.unlock();
+        }
+        target.wake();
+    }
+
+    // Appending.
+
+    /**
+     * Assigns offsets to batches that have passed {@link AppendCheck} and copies them to the ring.
+     *
+     * @param marker the transaction marker that the batch contains, or null for data batches
+     * @param into receives the assigned offsets or the refusal
+     */
+    public boolean append(
+            ByteBuf batches,
+            @Nullable MarkerAppend marker,
+            int expectedLeaderEpoch,
+            AckLevel level,
+            Executor executor,
+            @Nullable AppendCallback callback,
+            Placement into) {
+        if (tryAppend(batches, marker, expectedLeaderEpoch, level, executor, callback, into)) {
+            return true;
+        }
+        return sequencer.isRingFull(into)
+                && context.memory().reclaim(ring.chunkBytes(batches.readableBytes()))
+                && tryAppend(batches, marker, expectedLeaderEpoch, level, executor, callback, into);
+    }
+
+    private boolean tryAppend(
+            ByteBuf batches,
+            @Nullable MarkerAppend marker,
+            int expectedLeaderEpoch,
+            AckLevel level,
+            Executor executor,
+            @Nullable AppendCallback callback,
+            Placement into) {
+        CallbackDispatcher dispatcher = null;
+        EngineWriter target;
+        lock.lock();
+        try {
+            target = writer;
+            if (phase != Phase.LEADING || target == null) {
+                return into.refused(unavailable);
+            }
+            if (expectedLeaderEpoch >= 0 && expectedLeaderEpoch != leaderEpoch) {
+                return into.refused(sequencer.fenced(leaderEpoch, expectedLeaderEpoch));
+            }
+            if (!sequencer.sequence(
+                    batches, marker, leaderEpoch, logEnd, offsetBound, target, into)) {
+                return false;
+            }
+            if (!into.duplicate()) {
+                sequenced(into.endOffset(), batches.readableBytes(), target);
+            }
+            if (callback != null) {
+                CallbackQueue queue = callbacks.add(executor, into.endOffset(), level, callback);
+                dispatcher = queue.scheduleIfReady(writtenOffset, highWatermark);
+            }
+        } finally {
+            lock.unlock();
+        }
+        if (dispatcher != null) {
+            dispatcher.fire();
+        }
+        if (!into.duplicate()) {
+            target.wake();
+            if (highWatermark >= into.endOffset()) {
+                listener.changed();
+            } else {
+                listener.appended();
+            }
+        }
+        return true;
+    }
+
+    private void sequenced(long end, int bytes, EngineWriter target) {
+        logEnd = end;
+        if (!offerToCommitRule(end, Progress.SEQUENCED, info.settings().durability())) {
+            updateLastStableOffset(); // a transaction may have begun or ended
+        }
+        target.addUnwritten(bytes);
+        enqueue(target);
+    }
+
+    @Override
+    public void drain(CallbackQueue queue, CallbackBatch batch) {
+        lock.lock();
+        try {
+            queue.drain(batch, writtenOffset, highWatermark);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void reschedule(CallbackQueue queue) {
+        update(() -> queue.scheduleIfReady(writtenOffset, highWatermark));
+    }
+
+    // Write rounds. The writer calls these methods.
+
+    /** Fills {@code run} with the unwritten batches. Returns false if there is nothing to write. */
+    boolean gather(WriteRun run) {
+        IOException cause;
+        lock.lock();
+        try {
+            queued = false;
+            cause = failure;
+            failure = null;
+            if (cause == null) {
+                return gatherUnwritten(run);
+            }
+        } finally {
+            lock.unlock();
+        }
+        LOG.warn(
+                "The storage of {} failed; it refuses appends until it has been reopened",
+                info,
+                cause);
+        List<CallbackDispatcher> touched = new ArrayList<>();
+        roundFailed(touched);
+        touched.forEach(CallbackDispatcher::fire);
+        return false;
+    }
+
+    private boolean gatherUnwritten(WriteRun run) {
+        LogStorage open = storage;
+        EngineWriter target = writer;
+        if (!writes() || heldBack || open == null || target == null) {
+            return false;
+        }
+        run.begin(this, open, info.settings().durability(), leaderEpoch);
+        run.addUnwritten(ring.chunks());
+        if (!run.isEmpty() && run.endOffset() < logEnd) {
+            enqueue(target);
+        }
+        return !run.isEmpty();
+    }
+
+    /** Called when the batches of {@code run} have been written to the operating system. */
+    void flushed(WriteRun run, List<CallbackDispatcher> touched) {
+        boolean advanced;
+        lock.lock();
+        try {
+            run.written();
+            writtenOffset = run.endOffset();
+            advanced = offerToCommitRule(run.endOffset(), Progress.FLUSHED, run.durability);
+            roundSucceeded |= run.durability != Durability.DISK;
+            scheduleCallbacks(touched);
+        } finally {
+            lock.unlock();
+        }
+        progressed(advanced);
+    }
+
+    /** Called when the batches of {@code run} have been forced to the storage device. */
+    void forced(WriteRun run, List<CallbackDispatcher> touched) {
+        boolean advanced;
+        lock.lock();
+        try {
+            advanced = offerToCommitRule(run.endOffset(), Progress.FORCED, run.durability);
+            roundSucceeded = true;
+            scheduleCallbacks(touched);
+        } finally {
+            lock.unlock();
+        }
+        progressed(advanced);
+    }
+
+    /** Handles a failed round. The partition gives up leadership until it has been reopened. */
+    void roundFailed(List<CallbackDispatcher> touched) {
+        Refusal why =
+                info.cannotWrite("its storage failed. Try again; 'mortise status' shows the cause");
+        boolean succeededBefore;
+        lock.lock();
+        try {
+            succeededBefore = roundSucceeded;
+            state.damage();
+            if (phase == Phase.LEADING) {
+                phase = Phase.RECOVERING;
+                unavailable = why;
+            }
+            // Keep batches acknowledged at durability MEMORY, even if the level has changed.
+            boolean keeps = highWatermark > writtenOffset;
+            if (phase == Phase.CLOSING || !keeps) {
+                discardUnwritten(why);
+            }
+            scheduleCallbacks(touched);
+        } finally {
+            lock.unlock();
+        }
+        listener.failed(why, succeededBefore);
+    }
+
+    /**
+     * Reports that {@code open} failed outside of a round and must be reopened. The writer handles
+     * the failure between two rounds. Called on any thread.
+     */
+    public void storageFailed(LogStorage open, IOException cause) {
+        EngineWriter target;
+        lock.lock();
+        try {
+            target = writer;
+            if (phase != Phase.LEADING || target == null || !open.equals(storage)) {
+                return;
+            }
+            failure = cause;
+            enqueueAlways(target);
+        } finally {
+            lock.unlock();
+        }
+        target.wake();
+    }
+
+    // Committing.
+
+    /**
+     * Commits all offsets below {@code end}. Called by a {@link CommitRule} that commits
+     * asynchronously.
+     *
+     * @param epoch the leader epoch in which the batches were appended; a commit for an earlier
+     *     epoch is ignored
+     */
+    public void commit(int epoch, long end) {
+        List<CallbackDispatcher> touched = new ArrayList<>();
+        boolean advanced;
+        lock.lock();
+        try {
+            advanced = epoch == leaderEpoch && advanceHighWatermark(Math.min(end, logEnd));
+            scheduleCallbacks(touched);
+        } finally {
+            lock.unlock();
+        }
+        progressed(advanced);
+        touched.forEach(CallbackDispatcher::fire);
+    }
+
+    private void progressed(boolean highWatermarkAdvanced) {
+        if (highWatermarkAdvanced) {
+            listener.changed();
+        }
+        boolean snapshotDue;
+        boolean offsetsLow;
+        lock.lock();
+        try {
+            snapshotDue = state.pictureDue(highWatermark);
+            offsetsLow = !reserving && logEnd > offsetBound - RESERVED_OFFSETS / 2;
+            reserving |= offsetsLow;
+        } finally {
+            lock.unlock();
+        }
+        if (offsetsLow) {
+            listener.offsetsLow();
+        }
+        if (snapshotDue) {
+            listener.snapshotDue();
+        }
+    }
+
+    // Maintenance.
+
+    /** Allows the offsets below {@code bound} to be assigned. */
+    public void offsetsReserved(long bound) {
+        update(
+                () -> {
+                    offsetBound = bound;
+                    reserving = false;
+                });
+    }
+
+    /** Advances the log start offset after the records below {@code offset} were deleted. */
+    public void startAdvanced(long offset) {
+        update(
+                () -> {
+                    logStart = Math.max(logStart, offset);
+                    state.advanceStart(offset);
+                    updateLastStableOffset();
+                });
+        listener.changed();
+    }
+
+    /**
+     * Stops reads from the ring below an offset, unless the log was reopened since it was
+     * compacted.
+     */
+    public void invalidateCache(LogStorage compacted, long end) {
+        update(
+                () -> {
+                    if (compacted.equals(storage)) {
+                        staleBelow = Math.max(staleBelow, end);
+                    }
+                });
+    }
+
+    @Override
+    public boolean evict(RingChunk chunk) {
+        lock.lock();
+        try {
+            return ring.giveUp(chunk);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Requests a snapshot, which {@link #takeSnapshot} returns once its batches are durable. */
+    public void requestSnapshot() {
+        update(state::wantPicture);
+    }
+
+    /** Returns a snapshot for the state file, or null. See {@link LogState#picture}. */
+    public byte @Nullable [] takeSnapshot(boolean last) {
+        return locked(() -> state.picture(last, logEnd, highWatermark));
+    }
+
+    /** Records the bytes replayed at opening, which the next opening would have to replay again. */
+    public void replayed(long bytes) {
+        update(() -> state.replayed(bytes));
+    }
+
+    /** See {@code Transactions.forget}. */
+    public boolean forget(Set<Long> markerOffsets) {
+        return locked(() -> state.forget(markerOffsets));
+    }
+
+    public void expireProducers(long beforeMillis) {
+        update(() -> state.expireProducers(beforeMillis));
+    }
+
+    // The following methods are called with the lock held.
+
+    private boolean writes() {
+        return phase == Phase.LEADING || phase == Phase.CLOSING;
+    }
+
+    /** Queues the partition for the writer's next round, unless its batches are being held. */
+    private void enqueue(EngineWriter target) {
+        if (!heldBack) {
+            enqueueAlways(target);
+        }
+    }
+
+    private void enqueueAlways(EngineWriter target) {
+        if (!queued) {
+            queued = true;
+            target.enqueue(this);
+        }
+    }
+
+    /** Reports progress to the commit rule. Returns true if the high watermark advanced. */
+    private boolean offerToCommitRule(long end, Progress progress, Durability durability) {
+        return context.commitRule().commits(this, end, progress, durability)
+                && advanceHighWatermark(end);
+    }
+
+    private boolean advanceHighWatermark(long offset) {
+        if (offset <= highWatermark) {
+            return false;
+        }
+        highWatermark = offset;
+        updateLastStableOffset();
+        return true;
+    }
+
+    private void updateLastStableOffset() {
+        lastStable = state.transactions().lastStable(highWatermark, logStart);
+    }
+
+    private void scheduleCallbacks(List<CallbackDispatcher> touched) {
+        callbacks.scheduleReady(writtenOffset, highWatermark, touched);
+    }
+
+    /**
+     * Discards the unwritten batches, clears the ring and fails pending appends with {@code why}.
+     */
+    private void discardUnwritten(Refusal why) {
+        callbacks.fail(why, writtenOffset, highWatermark);
+        EngineWriter target = writer;
+        if (target != null) {
+            target.addUnwritten(-ring.unwrittenBytes());
+        }
+        ring.clear();
+        highWatermark = Math.min(highWatermark, writtenOffset);
+        lastStable = Math.min(lastStable, highWatermark);
+        logEnd = highWatermark;
+        writtenOffset = highWatermark;
+    }
+
+    // These two methods allocate a lambda, so appends and write rounds take the lock directly.
+
+    private <T extends @Nullable Object> T locked(Supplier<T> action) {
+        lock.lock();
+        try {
+            return action.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void update(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return info.toString();
+    }
+}

@@ -1,0 +1,37 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.partition.core;
+
+import io.mortise.kernel.partition.callback.CallbackDispatchers;
+import io.mortise.kernel.partition.file.EpochFloor;
+import io.mortise.kernel.partition.settings.PartitionOptions;
+import io.mortise.kernel.partition.ring.RingMemory;
+
+import io.mortise.kernel.directory.Directories;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.FileLayer;
+import io.mortise.spi.runtime.MemoryBudget;
+import io.mortise.spi.runtime.Scheduler;
+
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The services and state shared by all partitions of one node.
+ *
+ * @param files the partition state folder
+ * @param budget decides whether a partition may track more producers
+ */
+public record PartitionContext(
+        PartitionOptions options,
+        Clock clock,
+        Scheduler scheduler,
+        FileLayer files,
+        Directories directories,
+        RingMemory memory,
+        EpochFloor epochs,
+        CallbackDispatchers dispatchers,
+        PartitionMetrics metrics,
+        DamagedRanges damage,
+        CommitRule commitRule,
+        AtomicReference<MemoryBudget> budget) {}

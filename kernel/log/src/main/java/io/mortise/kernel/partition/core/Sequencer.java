@@ -1,0 +1,194 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.partition.core;
+
+import io.mortise.kernel.partition.ring.BatchStamp;
+import io.mortise.kernel.partition.producer.LogState;
+import io.mortise.kernel.partition.settings.PartitionInfo;
+import io.mortise.kernel.partition.settings.PartitionOptions;
+import io.mortise.kernel.partition.ring.Ring;
+import io.mortise.kernel.partition.ring.RingChunk;
+
+import io.mortise.kernel.partition.producer.ProducerStates.DuplicateBatch;
+import io.mortise.kernel.partition.producer.ProducerStates.Verdict;
+import io.mortise.kernel.record.TransactionMarker;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Placement;
+import io.mortise.spi.record.BatchHeader;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates the appends of one partition, assigns their offsets and copies them into the ring. It
+ * is a part of {@link LogStateMachine}, which calls {@link #sequence} with its lock held.
+ */
+public final class Sequencer {
+    /** The number of producers that a partition accepts even when the heap is full. */
+    private static final int PRODUCERS_AT_FULL_HEAP = 16;
+
+    private final PartitionInfo log;
+    private final PartitionContext context;
+    private final Ring ring;
+    private final LogState state;
+    private final boolean holdsClientRecords;
+    private final Refusal ringFull;
+    private final Refusal writerBehind;
+    private final Refusal offsetsSpent;
+    private final BatchStamp stamp = new BatchStamp();
+
+    Sequencer(PartitionInfo log, PartitionContext context, Ring ring, LogState state) {
+        this.log = log;
+        this.context = context;
+        this.ring = ring;
+        this.state = state;
+        this.holdsClientRecords = !log.topic().internal();
+        PartitionOptions options = context.options();
+        this.ringFull =
+                busy("the append buffer of " + options.ringBytes() + " bytes is full. Try again");
+        this.writerBehind =
+                busy(
+                        "the limit of "
+                                + options.unwrittenBytes()
+                                + " bytes waiting to be written is reached. Try again");
+        this.offsetsSpent =
+                busy("more offsets must be reserved before appends can continue. Try again");
+    }
+
+    private Refusal busy(String why) {
+        return new Refusal(Reason.BUSY, log.label() + ": " + why);
+    }
+
+    /**
+     * A transaction marker to append.
+     *
+     * @param transactionVersion the producer's transaction protocol version; from version 2, a
+     *     marker increments the producer epoch
+     */
+    public record MarkerAppend(TransactionMarker marker, int transactionVersion) {}
+
+    /** Returns true if an append was refused for lack of ring memory. */
+    @SuppressWarnings("ReferenceEquality") // ringFull is a sentinel instance
+    boolean isRingFull(Placement placement) {
+        return placement.refusal() == ringFull;
+    }
+
+    Refusal fenced(int leaderEpoch, int expectedEpoch) {
+        return new Refusal(
+                Reason.FENCED_EPOCH,
+                log.label()
+                        + ": the leader epoch is "
+                        + leaderEpoch
+                        + ", but the append expected "
+                        + expectedEpoch);
+    }
+
+    /**
+     * Places batches at the end of the log, unless they are refused or repeat an earlier append.
+     *
+     * @param offsetBound the end of the offsets that may be assigned
+     * @param into receives the offsets or the refusal
+     * @return false if the batches were refused
+     */
+    boolean sequence(
+            ByteBuf batches,
+            @Nullable MarkerAppend marker,
+            int epoch,
+            long logEnd,
+            long offsetBound,
+            EngineWriter target,
+            Placement into) {
+        if (AppendCheck.produced(batches, batches.readerIndex())) {
+            Verdict verdict = judge(batches, marker);
+            if (verdict != Verdict.IN_ORDER) {
+                return judged(verdict, batches, into);
+            }
+            Refusal refusal = marker == null ? admitProducer(batches) : null;
+            if (refusal != null) {
+                return into.refused(refusal);
+            }
+        }
+        if (target.disk().isFull() && marker == null && holdsClientRecords) {
+            return into.refused(log.cannotWrite(target.disk().fullMessage()));
+        }
+        if (!target.admits(batches.readableBytes())) {
+            return into.refused(writerBehind);
+        }
+        if (logEnd + batches.readableBytes() > offsetBound) {
+            // The byte count is an upper bound on the number of offsets that the batches need.
+            return into.refused(offsetsSpent);
+        }
+        RingChunk chunk = ring.reserve(batches.readableBytes(), logEnd);
+        return chunk == null
+                ? into.refused(ringFull)
+                : place(chunk, batches, marker, epoch, logEnd, into);
+    }
+
+    private @Nullable Refusal admitProducer(ByteBuf batch) {
+        int at = batch.readerIndex();
+        boolean addsState =
+                state.producerCount() >= PRODUCERS_AT_FULL_HEAP
+                        && holdsClientRecords
+                        && (batch.getShort(at + BatchHeader.ATTRIBUTES) & BatchHeader.BROKER_BUILT)
+                                == 0
+                        && !state.knowsProducer(batch.getLong(at + BatchHeader.PRODUCER_ID));
+        return addsState ? context.budget().get().admit("another idempotent producer") : null;
+    }
+
+    private Verdict judge(ByteBuf batch, @Nullable MarkerAppend marker) {
+        return marker == null
+                ? state.judge(batch, batch.readerIndex())
+                : state.judge(marker.marker(), marker.transactionVersion());
+    }
+
+    /**
+     * Handles a batch that is not its producer's next. A duplicate gets its original offsets, and
+     * any other batch is refused.
+     */
+    private boolean judged(Verdict verdict, ByteBuf batch, Placement into) {
+        if (verdict != Verdict.DUPLICATE) {
+            String message = log.label() + ": " + describe(batch, batch.readerIndex());
+            return into.refused(new Refusal(verdict.reason(), message));
+        }
+        DuplicateBatch earlier = state.duplicate();
+        return into.placed(
+                earlier.baseOffset, earlier.endOffset, earlier.logAppendTimeMillis, true);
+    }
+
+    private static String describe(ByteBuf batch, int at) {
+        return "refused the batch of producer "
+                + batch.getLong(at + BatchHeader.PRODUCER_ID)
+                + " with epoch "
+                + batch.getShort(at + BatchHeader.PRODUCER_EPOCH)
+                + " and sequence number "
+                + batch.getInt(at + BatchHeader.BASE_SEQUENCE);
+    }
+
+    private boolean place(
+            RingChunk chunk,
+            ByteBuf batches,
+            @Nullable MarkerAppend marker,
+            int epoch,
+            long base,
+            Placement into) {
+        int bytes = batches.readableBytes();
+        int first = chunk.limit();
+        long time = log.settings().logAppendTime() ? context.clock().wallMillis() : -1;
+        if (marker != null && marker.marker().commit()) {
+            TransactionMarker.stampFirstOffset(
+                    batches, state.openFrom(marker.marker().producerId()));
+        }
+        chunk.memory.setBytes(first, batches, batches.readerIndex(), bytes);
+        long next = stamp.stamp(chunk, first, first + bytes, base, epoch, time);
+        if (marker != null) {
+            state.remember(marker.marker(), base, context.clock().wallMillis());
+        } else if (AppendCheck.produced(batches, batches.readerIndex())) {
+            state.remember(chunk.view, first, time, context.clock().wallMillis());
+        }
+        state.placed(epoch, base, bytes);
+        chunk.publish(first + bytes, next, context.clock().nanoTime());
+        return into.placed(base, next, time, epoch);
+    }
+}

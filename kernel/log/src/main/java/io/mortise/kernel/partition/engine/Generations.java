@@ -1,0 +1,382 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.partition.engine;
+
+import io.mortise.kernel.partition.settings.Generation;
+import io.mortise.kernel.partition.core.LogStateMachine;
+import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.settings.PartitionInfo;
+import io.mortise.kernel.partition.settings.PartitionSettings;
+
+import io.mortise.kernel.directory.LogDirectory;
+import io.mortise.kernel.partition.engine.GenerationChain.Link;
+import io.mortise.spi.Durability;
+import io.mortise.spi.LogId;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.storage.LogConfig;
+import io.mortise.spi.storage.LogStorage;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Opens, creates and deletes the logs that make up one partition. A log is recorded in the
+ * partition's {@link GenerationFile} before it receives appends, and is marked for deletion there
+ * before it is deleted. A crash therefore leaves either the old or the new chain of logs.
+ *
+ * <p>Unless stated otherwise, the methods run under the lock of {@code LogControl} and may block.
+ */
+public final class Generations {
+    private static final Logger LOG = LoggerFactory.getLogger(Generations.class);
+
+    private final PartitionContext context;
+    private final EngineFinder engines;
+    private final LogLocation location;
+    private final PartitionInfo log;
+    private final LogId id;
+    private final GenerationFile file;
+
+    /** The contents of the generation file, or null if they are unknown. */
+    private volatile @Nullable GenerationList list;
+
+    public Generations(PartitionInfo log, PartitionContext context, EngineFinder engines) {
+        this.engines = engines;
+        this.location = new LogLocation(log);
+        this.context = context;
+        this.log = log;
+        this.id = log.logId();
+        this.file = new GenerationFile(context.files(), id);
+    }
+
+    // Queries.
+
+    /**
+     * Returns the id of the directory that stores the partition, or null until it is determined.
+     */
+    public @Nullable String directoryId() {
+        return location.directoryId();
+    }
+
+    /** Returns true if the partition uses or may use {@code engine}. Thread-safe. */
+    public boolean mayUse(String engine) {
+        GenerationList known = list;
+        return known == null
+                || known.uses(engine)
+                || log.settings().engine().equals(engine)
+                || PartitionSettings.of(log.topic()).engine().equals(engine);
+    }
+
+    /** Returns true if the partition cannot be read without {@code engine}. Thread-safe. */
+    public boolean needs(String engine) {
+        GenerationList known = list;
+        return known == null
+                ? log.settings().engine().equals(engine)
+                : known.live().stream().anyMatch(it -> it.engine().equals(engine));
+    }
+
+    /** Returns true if the list in memory is known to match the file. */
+    public boolean known() {
+        return list != null;
+    }
+
+    private GenerationList list() throws IOException {
+        GenerationList known = list;
+        if (known == null) {
+            known = stored();
+            list = known;
+        }
+        return known;
+    }
+
+    private GenerationList stored() throws IOException {
+        Generation first = PartitionSettings.first(log.topic(), id.partition());
+        boolean only = PartitionSettings.of(log.topic()).generation() == first.number();
+        GenerationList stored = only ? null : file.read();
+        return stored == null ? GenerationList.of(first) : stored;
+    }
+
+    private void save(GenerationList changed) throws IOException {
+        // If the write fails, it is unknown which list a restart would find.
+        list = null;
+        file.write(changed);
+        list = changed;
+    }
+
+    /**
+     * Verifies that all engines of the partition are available.
+     *
+     * @throws RefusedException if one of them is not running
+     */
+    public void find(PartitionSettings settings) throws IOException {
+        for (Generation one : list().live()) {
+            engine(one.engine());
+        }
+        engine(settings.engine());
+    }
+
+    private HostedEngine engine(String name) throws IOException {
+        return engines.find(location, list().all(), name);
+    }
+
+    /** Returns the directories that store the partition's live generations. */
+    public Set<LogDirectory> directories() throws IOException {
+        Set<LogDirectory> found = new LinkedHashSet<>();
+        for (Generation one : list().live()) {
+            found.add(engine(one.engine()).directory());
+        }
+        return found;
+    }
+
+    private static boolean forgets(HostedEngine hosted) {
+        Set<Durability> given = hosted.engine().durabilities();
+        return !given.contains(Durability.OS) && !given.contains(Durability.DISK);
+    }
+
+    /**
+     * Returns true if {@code active} is not the partition's first generation. Offsets must then
+     * continue across restarts even if its engine loses all data.
+     */
+    private boolean chained(Generation active) {
+        return active.number() != PartitionSettings.first(log.topic(), id.partition()).number();
+    }
+
+    // Opening.
+
+    /** Opens the logs of all remaining generations. */
+    public GenerationChain open(PartitionSettings settings, int epoch) throws IOException {
+        deleteDoomed();
+        List<Link> links = new ArrayList<>();
+        try {
+            openOlder(settings, epoch, links);
+            links.add(openActive(settings, epoch));
+            return new GenerationChain(id, links);
+        } catch (IOException | RuntimeException e) {
+            links.forEach(this::closeQuietly);
+            throw e;
+        }
+    }
+
+    private void openOlder(PartitionSettings settings, int epoch, List<Link> links)
+            throws IOException {
+        GenerationList known = list();
+        List<Generation> lost = new ArrayList<>();
+        for (Generation one : known.live().subList(0, known.live().size() - 1)) {
+            HostedEngine hosted = engine(one.engine());
+            if (hosted.engine().logs().contains(id.inGeneration(one.number()))) {
+                links.add(openLog(hosted, one, settings, epoch));
+            } else {
+                reportLost(one, forgets(hosted));
+                lost.add(one);
+            }
+        }
+        if (!lost.isEmpty()) {
+            save(known.without(lost));
+            deleteDoomed();
+        }
+    }
+
+    private void reportLost(Generation one, boolean expected) {
+        String message =
+                "{}: storage engine {} no longer has generation {}, which began at offset {}; its"
+                        + " records are lost";
+        if (expected) {
+            LOG.info(message, log, one.engine(), one.number(), one.startOffset());
+        } else {
+            LOG.error(message, log, one.engine(), one.number(), one.startOffset());
+        }
+    }
+
+    private Link openActive(PartitionSettings settings, int epoch) throws IOException {
+        GenerationList known = list();
+        HostedEngine hosted = engine(known.active().engine());
+        boolean forgetful = forgets(hosted) && chained(known.active());
+        LogId logId = id.inGeneration(known.active().number());
+        if (forgetful && !hosted.engine().logs().contains(logId)) {
+            known = known.restartedAt(Math.max(known.active().startOffset(), known.reserved()));
+        }
+        if (forgetful) {
+            save(known.withReserved(Math.max(known.reserved(), known.active().startOffset())));
+        }
+        return openLog(hosted, known.active(), settings, epoch);
+    }
+
+    private Link openLog(HostedEngine hosted, Generation one, PartitionSettings settings, int epoch)
+            throws IOException {
+        LogConfig config = settings.logConfig(level(hosted, settings), one.startOffset());
+        try {
+            return new Link(one, hosted, hosted.engine().openLog(name(hosted, one), epoch, config));
+        } catch (IOException e) {
+            throw new EngineOpenException(hosted.name(), e);
+        }
+    }
+
+    /**
+     * Returns the id under which the engine stores a log. Version 0.3 created the logs of internal
+     * topics in different shards, and an engine may use every part of the id to find a log.
+     */
+    private LogId name(HostedEngine hosted, Generation one) throws IOException {
+        LogId logId = id.inGeneration(one.number());
+        List<LogId> known = log.topic().internal() ? hosted.engine().logs() : List.of();
+        int at = known.indexOf(logId);
+        return at < 0 ? logId : known.get(at);
+    }
+
+    /**
+     * Returns the durability level for opening a log. The engine of an older generation may not
+     * support the topic's current level.
+     */
+    private static Durability level(HostedEngine hosted, PartitionSettings settings) {
+        Set<Durability> given = hosted.engine().durabilities();
+        if (given.contains(settings.durability()) || given.isEmpty()) {
+            return settings.durability();
+        }
+        if (given.contains(Durability.DISK)) {
+            return Durability.DISK;
+        }
+        return given.contains(Durability.OS) ? Durability.OS : Durability.MEMORY;
+    }
+
+    // Changing engines.
+
+    /** Returns true if the partition has not yet moved to the topic's current generation. */
+    public static boolean behind(GenerationChain chain, PartitionSettings settings) {
+        return settings.generation() > chain.active().generation().number();
+    }
+
+    /**
+     * Starts the topic's current generation at the end offset of {@code chain}.
+     *
+     * @throws IOException if the generation was not started; if {@link #known} then returns false,
+     *     the outcome is unknown and the partition must be reopened
+     */
+    public void begin(GenerationChain chain, PartitionSettings settings, int epoch) throws IOException {
+        HostedEngine hosted = engine(settings.engine());
+        long start = chain.endOffset();
+        var next = new Generation(settings.generation(), settings.engine(), start);
+        GenerationList longer = list().with(next);
+        // Remove any log left by an interrupted attempt.
+        hosted.engine().deleteLog(name(hosted, next));
+        Link link = openLog(hosted, next, settings, epoch);
+        try {
+            save(forgets(hosted) ? longer.withReserved(start) : longer);
+        } catch (IOException | RuntimeException e) {
+            closeQuietly(link);
+            throw e;
+        }
+        chain.add(link);
+        context.metrics().generations.add(1);
+        LOG.info("Moved {} to storage engine {} at offset {}", log, next.engine(), start);
+    }
+
+    /**
+     * Deletes the older generations that are empty or end by {@code offset}, the partition's start
+     * offset. The partition no longer needs their engines for them.
+     */
+    public void drop(GenerationChain chain, long offset) throws IOException {
+        remove(chain, chain.endingBy(offset));
+    }
+
+    /** Deletes the generations that begin after {@code offset}, the partition's end offset. */
+    public void cut(GenerationChain chain, long offset) throws IOException {
+        remove(chain, chain.beginningAfter(offset));
+    }
+
+    private void remove(GenerationChain chain, List<Link> gone) throws IOException {
+        if (gone.isEmpty()) {
+            return;
+        }
+        save(list().without(gone.stream().map(Link::generation).toList()));
+        chain.remove(gone);
+        gone.forEach(this::closeQuietly);
+        deleteDoomed();
+    }
+
+    private void deleteDoomed() throws IOException {
+        GenerationList known = list();
+        List<Generation> left = new ArrayList<>();
+        for (Generation one : known.doomed()) {
+            if (!deleted(one)) {
+                left.add(one);
+            }
+        }
+        if (left.size() < known.doomed().size()) {
+            save(known.withDoomed(left));
+        }
+    }
+
+    private boolean deleted(Generation one) {
+        try {
+            HostedEngine hosted = engine(one.engine());
+            hosted.engine().deleteLog(name(hosted, one));
+            return true;
+        } catch (IOException | RuntimeException e) {
+            LOG.warn(
+                    "{}: cannot delete generation {}; the deletion will be retried",
+                    log,
+                    one.number(),
+                    e);
+            return false;
+        }
+    }
+
+    // Reserving offsets for engines that lose their data at a restart.
+
+    /**
+     * Reserves offsets durably, so that they are not assigned again after a restart.
+     *
+     * @return the offset that appends must not pass until this method is called again
+     */
+    public long reserve(GenerationChain chain, long end) throws IOException {
+        Link active = chain.active();
+        if (!forgets(active.engine()) || !chained(active.generation())) {
+            return Long.MAX_VALUE;
+        }
+        GenerationList known = list();
+        if (known.reserved() < end + LogStateMachine.RESERVED_OFFSETS / 2) {
+            save(known.withReserved(end + LogStateMachine.RESERVED_OFFSETS));
+        }
+        return list().reserved();
+    }
+
+    /** Records the final end offset at close, which releases the reserved offsets above it. */
+    public void ended(GenerationChain chain, long end) throws IOException {
+        Link active = chain.active();
+        if (forgets(active.engine()) && chained(active.generation())) {
+            save(list().withReserved(end));
+        }
+    }
+
+    // Deleting.
+
+    /**
+     * Deletes all logs of a closed partition. A log whose engine or directory is unavailable is
+     * deleted when that returns.
+     */
+    public void delete() throws IOException {
+        for (Generation one : list().all()) {
+            engines.delete(location, id.inGeneration(one.number()), one.engine());
+        }
+        file.delete();
+    }
+
+    private void closeQuietly(Link link) {
+        LogStorage open = link.log();
+        try {
+            open.close();
+        } catch (IOException | RuntimeException e) {
+            LOG.warn(
+                    "{}: cannot close the log of generation {}",
+                    log,
+                    link.generation().number(),
+                    e);
+        }
+    }
+}

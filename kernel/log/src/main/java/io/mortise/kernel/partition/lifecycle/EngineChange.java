@@ -1,0 +1,169 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.partition.lifecycle;
+
+import io.mortise.kernel.partition.core.EngineWriter;
+import io.mortise.kernel.partition.engine.GenerationChain;
+import io.mortise.kernel.partition.engine.Generations;
+import io.mortise.kernel.partition.core.LogStateMachine;
+import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.settings.PartitionSettings;
+
+import io.mortise.spi.Durability;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Moves a partition from one storage engine to another while it remains the leader. Follows the
+ * threading rules of {@link LogControl} and runs under its lock.
+ */
+final class EngineChange {
+    private static final Logger LOG = LoggerFactory.getLogger(EngineChange.class);
+
+    private final LogStateMachine log;
+    private final PartitionContext context;
+    private final LogControl control;
+    private final Generations generations;
+
+    /** Guarded by the lock of {@link LogControl}. */
+    private @Nullable CompletableFuture<Void> underWay;
+
+    EngineChange(LogStateMachine log, PartitionContext context, LogControl control) {
+        this.log = log;
+        this.context = context;
+        this.control = control;
+        this.generations = control.generations();
+    }
+
+    /**
+     * Returns a future that completes when the current move succeeds or is abandoned, or null if no
+     * move is in progress.
+     */
+    @Nullable CompletableFuture<Void> underWay() {
+        return underWay;
+    }
+
+    /**
+     * Starts the move. New appends are held in the ring until it ends, and the old engine's data is
+     * forced to disk if that engine supports it.
+     */
+    void begin(GenerationChain open) {
+        EngineWriter from = log.holdBack();
+        if (from == null) {
+            return; // the log is being closed or reopened
+        }
+        underWay = new CompletableFuture<>();
+        try {
+            Durability strongest = Collections.max(levels(open));
+            open.configure(log.info().settings().logConfig(strongest, 0));
+            from.detach(log, strongest == Durability.DISK)
+                    .thenRunAsync(
+                            () -> control.runExclusively(() -> moveOn(open)),
+                            context.scheduler()::execute);
+        } catch (IOException | RuntimeException e) {
+            stay(open, e);
+        }
+    }
+
+    private void moveOn(GenerationChain open) {
+        try {
+            PartitionSettings settings = PartitionSettings.of(log.info().topic());
+            if (!log.isLeading()) {
+                goOnWith(open); // the log is being closed or will be reopened
+                return;
+            }
+            if (!open.equals(control.storage())) {
+                settle(); // the log has been reopened in the meantime
+                control.follow();
+                return;
+            }
+            if (Generations.behind(open, settings)) {
+                generations.begin(open, settings, log.leaderEpoch());
+                log.offsetsReserved(generations.reserve(open, open.endOffset()));
+                log.info().configure(settings);
+                generations.drop(open, open.startOffset());
+            }
+            log.resume(open.active().engine().writer());
+            settle();
+            control.follow();
+        } catch (IOException | RuntimeException e) {
+            stay(open, e);
+        }
+    }
+
+    /**
+     * Resumes writing to the current engine, but only if it supports the topic's durability level,
+     * which may have changed during the move. Otherwise appends would be acknowledged with a
+     * durability that they do not have.
+     */
+    private void goOnWith(GenerationChain open) {
+        PartitionSettings settings = PartitionSettings.of(log.info().topic());
+        if (levels(open).contains(settings.durability()) && follows(open, settings)) {
+            log.info().configure(settings);
+            log.resume(open.active().engine().writer());
+        }
+        settle();
+    }
+
+    /**
+     * Resets the engine from its strongest durability level to the topic's level. At the stronger
+     * level, a round that is never forced would never complete. Returns false if the reset failed
+     * and the log is reopened instead.
+     */
+    private boolean follows(GenerationChain open, PartitionSettings settings) {
+        try {
+            open.configure(settings.logConfig(settings.durability(), 0));
+            return true;
+        } catch (IOException | RuntimeException e) {
+            log.storageFailed(
+                    open,
+                    new IOException(
+                            "the storage engine cannot be reset to the topic's durability"
+                                    + " level",
+                            e));
+            // If the log is being closed, its pending appends must still be written.
+            return !log.isLeading();
+        }
+    }
+
+    private static Set<Durability> levels(GenerationChain open) {
+        return open.active().engine().engine().durabilities();
+    }
+
+    private void settle() {
+        CompletableFuture<Void> done = underWay;
+        underWay = null;
+        if (done != null) {
+            done.complete(null);
+        }
+    }
+
+    /**
+     * Handles a failed move. The partition continues on the old engine until the next attempt if
+     * that is safe, and is reopened otherwise.
+     */
+    private void stay(GenerationChain open, Exception cause) {
+        LOG.error("Cannot move {} to its new storage engine; the move will be retried", log, cause);
+        if (generations.known()) {
+            goOnWith(open);
+            context.scheduler().schedule(control::followLater, control.longestDelayNanos());
+        } else {
+            // Do not write the held appends to a log in which a restart might not find them.
+            settle();
+            log.storageFailed(
+                    open,
+                    new IOException(
+                            "the contents of the partition's generation file are unknown"
+                                    + " after a failure",
+                            cause));
+        }
+    }
+}

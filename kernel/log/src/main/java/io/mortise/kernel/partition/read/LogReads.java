@@ -1,0 +1,268 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.partition.read;
+
+import io.mortise.kernel.partition.callback.ForeignExecutors;
+import io.mortise.kernel.partition.core.LogStateMachine;
+import io.mortise.kernel.partition.core.PartitionContext;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.FetchedBatches;
+import io.mortise.spi.broker.Partition.ReadCallback;
+import io.mortise.spi.broker.Partition.TimestampCallback;
+import io.mortise.spi.broker.Partition.Visibility;
+import io.mortise.spi.storage.CorruptLogException;
+import io.mortise.spi.storage.ImmediateReads;
+import io.mortise.spi.storage.LogFailedException;
+import io.mortise.spi.storage.LogSlice;
+import io.mortise.spi.storage.LogStorage;
+import io.mortise.spi.storage.OffsetOutOfRangeException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.concurrent.Executor;
+
+/**
+ * Serves the reads of one partition that may need its storage engine. Reads that may block run on
+ * the scheduler instead of the caller's thread.
+ */
+public final class LogReads {
+    private static final Logger LOG = LoggerFactory.getLogger(LogReads.class);
+    private static final int TRIES = 16;
+
+    private final LogStateMachine log;
+    private final PartitionContext context;
+
+    public LogReads(LogStateMachine log, PartitionContext context) {
+        this.log = log;
+        this.context = context;
+    }
+
+    public void read(
+            long offset,
+            int maxBytes,
+            Visibility visibility,
+            Executor executor,
+            ReadCallback callback) {
+        FetchedBatches ready = log.peekCached(offset, maxBytes, visibility);
+        if (ready == null) {
+            ready = readIfReady(offset, maxBytes, visibility);
+        }
+        if (ready != null) {
+            tell(executor, callback, ready, null);
+            return;
+        }
+        context.scheduler()
+                .execute(() -> readAside(offset, maxBytes, visibility, executor, callback));
+    }
+
+    /** Returns the batches if the engine can provide them without blocking, and null otherwise. */
+    private @Nullable FetchedBatches readIfReady(long offset, int maxBytes, Visibility visibility) {
+        long limit = log.visibleEnd(visibility);
+        if (offset < log.logStartOffset()
+                || offset >= limit
+                || !(log.storage() instanceof ImmediateReads able)) {
+            return null;
+        }
+        LogSlice slice = able.readIfReady(offset, limit, maxBytes);
+        return slice == null ? null : new StoredBatches(slice, context.memory().allocator());
+    }
+
+    private void readAside(
+            long offset,
+            int maxBytes,
+            Visibility visibility,
+            Executor executor,
+            ReadCallback callback) {
+        FetchedBatches batches = null;
+        Refusal refusal = null;
+        try {
+            batches = readNow(offset, maxBytes, visibility);
+        } catch (RefusedException e) {
+            refusal = e.refusal();
+        } catch (RuntimeException e) {
+            refusal = unexpected(e);
+        }
+        tell(executor, callback, batches, refusal);
+    }
+
+    private Refusal unexpected(RuntimeException e) {
+        LOG.error("A read from {} failed with an unexpected error", log, e);
+        return new Refusal(
+                Reason.INTERNAL_ERROR,
+                log.info().label()
+                        + " cannot be read because of an internal error. See the broker's log");
+    }
+
+    private void tell(
+            Executor executor,
+            ReadCallback callback,
+            @Nullable FetchedBatches batches,
+            @Nullable Refusal refusal) {
+        boolean told = ForeignExecutors.on(executor, () -> callback.completed(batches, refusal));
+        if (!told && batches != null) {
+            // The executor has shut down, so the callback will never release the batches.
+            batches.close();
+        }
+    }
+
+    /**
+     * Reads from the ring or the engine. May block.
+     *
+     * @throws RefusedException with the refusal to pass to the reader
+     */
+    FetchedBatches readNow(long offset, int maxBytes, Visibility visibility) {
+        // A batch is in the ring or in the engine, but may move between the two lookups.
+        for (int i = 0; i < TRIES; i++) {
+            FetchedBatches found = log.peekCached(offset, maxBytes, visibility);
+            if (found == null) {
+                found = readStored(offset, maxBytes, visibility);
+            }
+            if (found != null) {
+                return found;
+            }
+        }
+        throw new RefusedException(
+                Reason.BUSY,
+                log.info().label() + ": offset " + offset + " is being written. Try again");
+    }
+
+    private @Nullable FetchedBatches readStored(long offset, int maxBytes, Visibility visibility) {
+        LogStorage storage = log.storage();
+        if (storage == null) {
+            throw new RefusedException(log.unavailable());
+        }
+        checkRange(offset);
+        long limit = log.visibleEnd(visibility);
+        try {
+            if (offset > storage.endOffset()) {
+                return null;
+            }
+            LogSlice slice = storage.read(offset, limit, maxBytes);
+            if (slice.sizeInBytes() > 0) {
+                return new StoredBatches(slice, context.memory().allocator());
+            }
+            slice.close();
+            return null;
+        } catch (IOException | IllegalStateException e) {
+            throw new RefusedException(refusal(offset, storage, e));
+        }
+    }
+
+    private void checkRange(long offset) {
+        if (offset < log.logStartOffset() || offset > log.logEndOffset()) {
+            throw new RefusedException(outOfRange(offset));
+        }
+    }
+
+    private Refusal outOfRange(long offset) {
+        return new Refusal(
+                Reason.OFFSET_OUT_OF_RANGE,
+                "%s: offset %d is outside the log's range of %d to %d. Read from an offset in that range"
+                        .formatted(
+                                log.info().label(),
+                                offset,
+                                log.logStartOffset(),
+                                log.logEndOffset()));
+    }
+
+    /**
+     * Returns the refusal for a failed read. It omits the engine's message, which names the
+     * engine's files and belongs in the broker's log.
+     */
+    private Refusal cannotRead(Reason reason) {
+        return new Refusal(
+                reason,
+                log.info().label()
+                        + " cannot be read: its storage failed. Try again; the broker's log has the"
+                        + " cause");
+    }
+
+    private Refusal refusal(long offset, LogStorage from, Exception e) {
+        LogStorage now = log.storage();
+        if (now == null || !now.equals(from)) {
+            return log.unavailable(); // the log was closed during the read
+        }
+
+        return switch (e) {
+            case OffsetOutOfRangeException out -> outOfRange(offset);
+            case CorruptLogException corrupt -> {
+                context.damage().found(log.info().logId(), log.toString(), offset, corrupt);
+                yield new Refusal(
+                        Reason.CORRUPT,
+                        "%s is damaged at offset %d. Restore it from a backup, or skip the range that 'mortise storage check' names"
+                                .formatted(log.info().label(), offset));
+            }
+            case LogFailedException failed -> {
+                log.storageFailed(from, failed);
+                yield cannotRead(Reason.STORAGE_UNAVAILABLE);
+            }
+            default -> {
+                LOG.error(
+                        "{}: cannot be read at offset {} because its storage failed",
+                        log,
+                        offset,
+                        e);
+                yield cannotRead(Reason.STORAGE_FAILED);
+            }
+        };
+    }
+
+    public void offsetForTimestamp(long timestampMillis, Executor executor, TimestampCallback callback) {
+        search(executor, callback, search -> search.firstAtOrAfter(timestampMillis));
+    }
+
+    public void offsetOfMaxTimestamp(Executor executor, TimestampCallback callback) {
+        search(executor, callback, TimestampSearch::greatest);
+    }
+
+    private void search(Executor executor, TimestampCallback callback, Question question) {
+        context.scheduler()
+                .execute(
+                        () -> {
+                            var search = new TimestampSearch(log, this, context);
+                            Refusal refusal = ask(search, question);
+                            tell(executor, callback, search, refusal);
+                        });
+    }
+
+    private @Nullable Refusal ask(TimestampSearch search, Question question) {
+        try {
+            question.ask(search);
+            return null;
+        } catch (RefusedException e) {
+            return e.refusal();
+        } catch (IOException e) {
+            LOG.warn(
+                    "A search by timestamp in {} failed because the log could not be read", log, e);
+            return cannotRead(Reason.STORAGE_FAILED);
+        } catch (RuntimeException e) {
+            return unexpected(e);
+        }
+    }
+
+    private static void tell(
+            Executor executor,
+            TimestampCallback callback,
+            TimestampSearch search,
+            @Nullable Refusal refusal) {
+        ForeignExecutors.on(
+                executor,
+                () ->
+                        callback.completed(
+                                search.offset(),
+                                search.timestampMillis(),
+                                search.leaderEpoch(),
+                                refusal));
+    }
+
+    private interface Question {
+        void ask(TimestampSearch search) throws IOException;
+    }
+}

@@ -1,0 +1,187 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.partition.retention;
+
+import io.mortise.kernel.partition.engine.GenerationChain;
+import io.mortise.kernel.partition.lifecycle.LogControl;
+import io.mortise.kernel.partition.core.LogStateMachine;
+import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.settings.PartitionSettings;
+
+import io.mortise.spi.LogId;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.storage.LogFailedException;
+import io.mortise.spi.storage.LogStorage;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Removes data from an open log, by advancing its start offset or by replacing a range with its
+ * compacted form. Follows the threading rules of {@link LogControl} and changes the log under its
+ * lock.
+ */
+public final class LogTrimming {
+    private static final Logger LOG = LoggerFactory.getLogger(LogTrimming.class);
+
+    private final LogStateMachine log;
+    private final LogControl control;
+    private final RetentionHolds holds;
+    private final LogId id;
+    private final OverdueRecords overdue = new OverdueRecords();
+
+    /**
+     * Creates the trimming of one log.
+     *
+     * @param partition the partition that is passed to the holders of retention holds
+     */
+    public LogTrimming(
+            Partition partition,
+            LogStateMachine log,
+            LogControl control,
+            PartitionContext context) {
+        this.log = log;
+        this.control = control;
+        this.holds = new RetentionHolds(partition, context, this::letGo);
+        this.id = log.info().logId();
+    }
+
+    public RetentionHolds holds() {
+        return holds;
+    }
+
+    /**
+     * Replaces the offsets from {@code from} (inclusive) to {@code to} (exclusive) with {@code
+     * batches}.
+     *
+     * @param open the log from which the range was read
+     * @throws IllegalStateException if that log has since been closed or reopened
+     */
+    public void replace(LogStorage open, long from, long to, List<ByteBuffer> batches) throws IOException {
+        control.callExclusively(
+                current -> {
+                    if (!open.equals(current)) {
+                        throw new IllegalStateException(
+                                log
+                                        + " was closed or reopened before its batches could be"
+                                        + " replaced");
+                    }
+                    try {
+                        open.replace(from, to, batches);
+                    } catch (LogFailedException e) {
+                        log.storageFailed(open, e);
+                        throw e;
+                    }
+                    return null;
+                });
+    }
+
+    /**
+     * Permanently deletes the records below {@code offset}. Returns a refusal, or null on success.
+     */
+    public @Nullable Refusal advanceStart(long offset) {
+        try {
+            return control.callExclusively(
+                    open -> open == null ? log.unavailable() : advanceStart(open, offset));
+        } catch (IOException e) {
+            LOG.error(
+                    "{}: start cannot be advanced to offset {}, so older records may not have been"
+                            + " deleted",
+                    log,
+                    offset,
+                    e);
+            return new Refusal(
+                    Reason.STORAGE_FAILED,
+                    log.info().label()
+                            + ": cannot delete records; the broker's log shows the cause");
+        }
+    }
+
+    private @Nullable Refusal advanceStart(GenerationChain open, long offset) throws IOException {
+        if (offset <= log.logStartOffset()) {
+            return null;
+        }
+        if (offset > log.highWatermark()) {
+            return new Refusal(
+                    Reason.OFFSET_OUT_OF_RANGE,
+                    log.info().label()
+                            + ": cannot delete the records below offset "
+                            + offset
+                            + " because the high watermark is "
+                            + log.highWatermark());
+        }
+        if (offset > open.endOffset()) {
+            return new Refusal(
+                    Reason.BUSY,
+                    log.info().label()
+                            + ": cannot delete the records below offset "
+                            + offset
+                            + " because some are not written yet. Try again");
+        }
+        try {
+            control.generations().drop(open, offset);
+            open.advanceStart(offset);
+        } catch (LogFailedException e) {
+            log.storageFailed(open, e);
+            throw e;
+        } finally {
+            // The start offset may have advanced even if the call failed.
+            log.startAdvanced(open.startOffset());
+        }
+        holds.passed(offset);
+        return null;
+    }
+
+    /**
+     * Applies the topic's retention, and asks rescuing holds to copy the records that they need.
+     */
+    public void retain(long nowMillis) {
+        long wanted = letGo(nowMillis);
+        if (wanted > log.logStartOffset()) {
+            holds.rescue(wanted);
+        }
+    }
+
+    /**
+     * Deletes the expired records that no hold protects. Returns the start offset that retention
+     * would choose without holds, or -1 if retention does not apply.
+     */
+    long letGo(long nowMillis) {
+        LogStorage open = log.storage();
+        PartitionSettings settings = log.info().settings();
+        if (open == null || !settings.delete()) {
+            return -1;
+        }
+        long end = Math.min(log.highWatermark(), open.endOffset());
+        long byExtents = Retention.newStart(open.extents(), settings, end, nowMillis);
+        long wanted = Math.min(end, Math.max(byExtents, overdue(open, byExtents, end, nowMillis)));
+        long offset = holds.allowed(wanted);
+        if (offset > log.logStartOffset()) {
+            Refusal refusal = advanceStart(offset);
+            if (refusal == null) {
+                LOG.debug("Retention advanced the start offset of log {} to {}", id, offset);
+            }
+        }
+        return wanted;
+    }
+
+    private long overdue(LogStorage open, long byExtents, long end, long nowMillis) {
+        long start = Math.max(byExtents, log.logStartOffset());
+        synchronized (overdue) {
+            try {
+                return overdue.newStart(open, log.info().settings(), start, end, nowMillis);
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("Cannot scan log {} for expired records", id, e); // closed or damaged
+                return -1;
+            }
+        }
+    }
+}

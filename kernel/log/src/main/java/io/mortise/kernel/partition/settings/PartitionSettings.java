@@ -1,0 +1,101 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.partition.settings;
+
+import io.mortise.spi.Durability;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.storage.LogConfig;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The topic settings that a partition uses.
+ *
+ * @param generation the number of times that the topic has changed its storage engine
+ * @param engine the name of the storage engine
+ * @param maxBatchBytes the maximum size of a record batch from a client
+ * @param maxPayloadBytes the maximum payload of a message in a batch built by the broker
+ * @param logAppendTime true if the broker sets the timestamps
+ * @param timestampAfterMaxMillis how far in the future a valid timestamp may be
+ * @param retentionMillis the maximum age of records, or -1 for no limit
+ * @param retentionBytes the maximum size of one partition, or -1 for no limit
+ * @param retentionRecords the maximum number of records in one partition, or -1 for no limit
+ * @param segmentMillis how much longer expired records may be kept if they share an extent with
+ *     newer records
+ * @param delete true if retention applies
+ * @param compact the compaction settings, or null if the topic is not compacted
+ */
+public record PartitionSettings(
+        int generation,
+        String engine,
+        Durability durability,
+        int maxBatchBytes,
+        int maxPayloadBytes,
+        boolean logAppendTime,
+        long timestampAfterMaxMillis,
+        long retentionMillis,
+        long retentionBytes,
+        long retentionRecords,
+        int segmentBytes,
+        long segmentMillis,
+        boolean delete,
+        @Nullable CompactionSettings compact) {
+    private static final String MAX_MESSAGE_BYTES = "max.message.bytes";
+
+    /** The largest message size that a topic can be configured with. */
+    private static final int MOST_BYTES = 100 << 20;
+
+    public static PartitionSettings of(Topic topic) {
+        String cleanup = topic.config("cleanup.policy");
+        int generation = topic instanceof GenerationalTopic it ? it.generation() : 0;
+        return new PartitionSettings(
+                generation,
+                engine(topic, generation),
+                topic.durability(),
+                Integer.parseInt(topic.config(MAX_MESSAGE_BYTES)),
+                maxPayloadBytes(topic),
+                topic.config("message.timestamp.type").equals("LogAppendTime"),
+                Long.parseLong(topic.config("message.timestamp.after.max.ms")),
+                Long.parseLong(topic.config("retention.ms")),
+                Long.parseLong(topic.config("retention.bytes")),
+                Long.parseLong(topic.config("retention.records")),
+                Integer.parseInt(topic.config("segment.bytes")),
+                Long.parseLong(topic.config("segment.ms")),
+                cleanup.contains("delete"),
+                cleanup.contains("compact") ? CompactionSettings.of(topic) : null);
+    }
+
+    /**
+     * Returns the payload limit for batches built by the broker. Protocols have their own limits,
+     * so the topic's limit applies only if it was configured explicitly.
+     */
+    private static int maxPayloadBytes(Topic topic) {
+        boolean chosen =
+                topic instanceof GenerationalTopic it
+                        ? it.chosen(MAX_MESSAGE_BYTES)
+                        : topic.configs().containsKey(MAX_MESSAGE_BYTES);
+        return chosen ? Integer.parseInt(topic.config(MAX_MESSAGE_BYTES)) : MOST_BYTES;
+    }
+
+    /** Returns the generation in which a partition was created. */
+    public static Generation first(Topic topic, int partition) {
+        int first = topic instanceof GenerationalTopic it ? it.firstGeneration(partition) : 0;
+        return new Generation(first, engine(topic, first), 0);
+    }
+
+    private static String engine(Topic topic, int generation) {
+        return topic instanceof GenerationalTopic it
+                ? it.engineOf(generation)
+                : topic.config("storage.engine");
+    }
+
+    /** Returns true if a record timestamp is valid: not negative and not too far in the future. */
+    public boolean credible(long timestampMillis, long nowMillis) {
+        return timestampMillis >= 0 && timestampMillis - nowMillis <= timestampAfterMaxMillis;
+    }
+
+    public LogConfig logConfig(Durability level, long startOffset) {
+        return new LogConfig(level, segmentBytes, startOffset);
+    }
+}

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  *     created, from 0 to 65 535. Also 0 if the id refers to the partition as a whole
  */
 public record LogId(TenantId tenant, TopicId topicId, int partition, int shard, int generation) {
-    private static final int MOST = 0xFFFF;
+    private static final int MAX_SHARD_OR_GENERATION = 0xFFFF;
 
     public LogId {
-        if (partition < 0 || shard < 0 || shard > MOST) {
+        if (partition < 0 || shard < 0 || shard > MAX_SHARD_OR_GENERATION) {
             throw new IllegalArgumentException(
                     "partition "
                             + partition
@@ -31,9 +31,9 @@ public record LogId(TenantId tenant, TopicId topicId, int partition, int shard, 
                             + shard
                             + " must be between 0 and 65535");
         }
-        if (generation < 0 || generation > MOST) {
+        if (generation < 0 || generation > MAX_SHARD_OR_GENERATION) {
             throw new IllegalArgumentException(
-                    "generation " + generation + " must be between 0 and " + MOST);
+                    "generation " + generation + " must be between 0 and " + MAX_SHARD_OR_GENERATION);
         }
     }
 

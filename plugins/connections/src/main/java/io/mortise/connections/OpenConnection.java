@@ -86,11 +86,11 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
     public final void unpause(int reason) {
         if ((pauses & reason) != 0) {
             pauses &= ~reason;
-            readOn();
+            resumeReading();
         }
     }
 
-    /** Clears a pause reason without resuming. The caller must call {@link #readOn} later. */
+    /** Clears a pause reason without resuming. The caller must call {@link #resumeReading} later. */
     protected final void dropPause(int reason) {
         pauses &= ~reason;
     }
@@ -106,7 +106,7 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
     }
 
     /** Called after a pause reason was cleared. Resumes reading if no reason remains. */
-    protected void readOn() {
+    protected void resumeReading() {
         if (pauses == 0) {
             connection.channel().config().setAutoRead(true);
         }
@@ -150,7 +150,7 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
      * @param expired run when the login expires
      */
     protected final void admit(Admission admission, Runnable expired) {
-        forgetExpiry();
+        cancelExpiry();
         if (admission.runsOut()) {
             expiry =
                     loop.executor()
@@ -159,12 +159,12 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
     }
 
     /** Returns true if the login expires unless it is renewed. */
-    public final boolean runsOut() {
+    public final boolean loginExpires() {
         return expiry != null;
     }
 
     /** Cancels the login's expiry. Called when the connection has closed or has logged in again. */
-    protected final void forgetExpiry() {
+    protected final void cancelExpiry() {
         if (expiry != null) {
             expiry.cancel(false);
             expiry = null;

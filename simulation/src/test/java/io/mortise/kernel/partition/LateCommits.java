@@ -44,7 +44,7 @@ public final class LateCommits implements CommitRule {
                 clock,
                 scheduler,
                 files,
-                Directories.alone(),
+                Directories.single(),
                 metrics,
                 threads,
                 leadership,

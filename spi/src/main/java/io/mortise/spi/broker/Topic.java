@@ -95,12 +95,12 @@ public interface Topic {
         if (led != null) {
             led.append(batches, -1, origin, level, executor, callback, placement);
         } else {
-            placement.refused(notLed(partition));
+            placement.refused(unavailableRefusal(partition));
         }
         return true;
     }
 
-    private Refusal notLed(int partition) {
+    private Refusal unavailableRefusal(int partition) {
         String log = "partition " + name() + "-" + partition;
         return ledHere(partition)
                 ? new Refusal(Reason.NOT_READY, log + " is not open (yet)")

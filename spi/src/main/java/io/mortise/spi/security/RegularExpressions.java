@@ -43,10 +43,10 @@ public final class RegularExpressions {
      * @throws PatternSyntaxException if the expression is invalid
      */
     public static Pattern compile(String regex) {
-        return Pattern.compile(regex.contains("[:") ? withoutPosix(regex) : regex);
+        return Pattern.compile(regex.contains("[:") ? translatePosixClasses(regex) : regex);
     }
 
-    private static String withoutPosix(String regex) {
+    private static String translatePosixClasses(String regex) {
         StringBuilder out = new StringBuilder();
         Matcher token = TOKEN.matcher(regex);
         int depth = 0;

@@ -124,7 +124,7 @@ public final class HeapDump {
         for (Long next = queue.poll(); next != null; next = queue.poll()) {
             long object = next;
             if (object == target) {
-                return told(target, steps);
+                return formatPath(target, steps);
             }
             references(
                     object,
@@ -137,7 +137,7 @@ public final class HeapDump {
         return null;
     }
 
-    private String told(long target, Map<Long, Step> steps) {
+    private String formatPath(long target, Map<Long, Step> steps) {
         List<String> lines = new ArrayList<>();
         for (long object = target; object != 0; object = steps.get(object).from) {
             lines.add(steps.get(object).by + ": " + describe(object));

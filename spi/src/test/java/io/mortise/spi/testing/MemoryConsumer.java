@@ -45,7 +45,7 @@ final class MemoryConsumer implements QueueConsumer {
     }
 
     /** Schedules a delivery attempt on the event loop, because a message may be available. */
-    void look() {
+    void scheduleDelivery() {
         spec.loop().execute(this::deliver);
     }
 
@@ -53,7 +53,7 @@ final class MemoryConsumer implements QueueConsumer {
         if (!ended && !waits && (asked > 0 || unsettled.size() < prefetch)) {
             if (queue.deliver(this)) {
                 listener.flush();
-                look();
+                scheduleDelivery();
             } else if (asked > 0 && !waits) {
                 asked--;
                 listener.empty();
@@ -121,19 +121,19 @@ final class MemoryConsumer implements QueueConsumer {
     @Override
     public void prefetch(int messages) {
         prefetch = messages;
-        look();
+        scheduleDelivery();
     }
 
     @Override
     public void take() {
         asked++;
-        look();
+        scheduleDelivery();
     }
 
     @Override
     public void resume() {
         waits = false;
-        look();
+        scheduleDelivery();
     }
 
     @Override

@@ -86,7 +86,7 @@ public final class MemoryQueue implements Queue {
      * Asks each consumer to attempt a delivery. The consumer that was served last is asked last.
      */
     synchronized void offer() {
-        List.copyOf(consumers).forEach(MemoryConsumer::look);
+        List.copyOf(consumers).forEach(MemoryConsumer::scheduleDelivery);
     }
 
     /** Offers the next message to a consumer, and returns true if the consumer accepts it. */
@@ -142,7 +142,7 @@ public final class MemoryQueue implements Queue {
 
     private synchronized QueueConsumer add(MemoryConsumer consumer) {
         consumers.add(consumer);
-        consumer.look();
+        consumer.scheduleDelivery();
         return consumer;
     }
 

@@ -105,7 +105,7 @@ final class OwnFiles {
      * file during the copy.
      */
     private static void copy(Path from, Path to) throws IOException {
-        Map<Path, String> before = look(from);
+        Map<Path, String> before = fileStates(from);
         Map<Path, String> after = Map.of();
         for (int tries = 0; !before.equals(after); tries++) {
             if (tries == 100) {
@@ -114,7 +114,7 @@ final class OwnFiles {
             delete(to);
             copyNow(from, to);
             after = before;
-            before = look(from);
+            before = fileStates(from);
         }
     }
 
@@ -129,7 +129,7 @@ final class OwnFiles {
     }
 
     /** Returns the size and modification time of each file. */
-    private static Map<Path, String> look(Path directory) throws IOException {
+    private static Map<Path, String> fileStates(Path directory) throws IOException {
         var seen = new TreeMap<Path, String>();
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path each : (Iterable<Path>) all::iterator) {

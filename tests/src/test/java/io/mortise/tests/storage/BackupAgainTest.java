@@ -4,7 +4,7 @@ package io.mortise.tests.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mortise.kernel.backup.BackupAbout;
+import io.mortise.kernel.backup.BackupOrigin;
 import io.mortise.kernel.backup.BackupRun;
 import io.mortise.kernel.backup.BackupScan;
 import io.mortise.kernel.backup.BackupSource;
@@ -143,10 +143,10 @@ class BackupAgainTest {
                                     6, Runnable::run, refusal -> moved.complete(refusal == null));
                             assertThat(moved.join()).isTrue();
                         });
-        var about = new BackupAbout(1, 7, "a-cluster", "test");
+        var about = new BackupOrigin(1, 7, "a-cluster", "test");
         var plugins = new VolatileFileLayer(3);
         var source = new BackupSource(about, metadata, topics, logs.logs(), plugins, scheduler);
-        BackupRun.Made made = BackupRun.create(source, moving, "b");
+        BackupRun.Result made = BackupRun.create(source, moving, "b");
         assertThat(moving.done).isTrue();
         assertThat(made.logs()).isEqualTo(1);
         assertThat(made.batches()).isEqualTo(BATCHES - 6);

@@ -36,7 +36,7 @@ public final class BackgroundThreads implements Executor {
     }
 
     /** Returns the recommended number of concurrent tasks: half the processors, from 1 to 4. */
-    public static int atOnce() {
+    public static int recommendedParallelism() {
         return Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
     }
 

@@ -44,10 +44,10 @@ public final class BatchingDelay implements Runnable {
      * senders that wait for responses reach about 0.7 and a stream reaches 1. One measurement in
      * five is off by more than 0.15.
      */
-    private static final double SAME_TO_BEGIN = 0.9;
+    private static final double MIN_RATE_RATIO_TO_START = 0.9;
 
     /** The lower ratio for keeping pauses enabled, so that noise rarely disables them. */
-    private static final double SAME_TO_GO_ON = 0.8;
+    private static final double MIN_RATE_RATIO_TO_CONTINUE = 0.8;
 
     /** Pauses are useful only if they reduce the rate of turns to this fraction or less. */
     private static final double FEWER = 0.7;
@@ -89,7 +89,7 @@ public final class BatchingDelay implements Runnable {
     private Seen with = new Seen();
     private int moment;
     private boolean worth;
-    private int vain;
+    private int failedProbes;
 
     // Counted since the current interval began, or since the last decision.
     private long begunNanos;
@@ -126,11 +126,11 @@ public final class BatchingDelay implements Runnable {
      * @param count the number of messages that the turn handled
      * @return true if the thread should pause now
      */
-    public boolean isWorth(int count) {
+    public boolean shouldPause(int count) {
         messages += count;
         turns++;
         long now = clock.nanoTime();
-        if (now - begunNanos >= (moment < MOMENTS ? MOMENT_NANOS : HOLDS_NANOS << vain)) {
+        if (now - begunNanos >= (moment < MOMENTS ? MOMENT_NANOS : HOLDS_NANOS << failedProbes)) {
             end(now - begunNanos);
             begunNanos = now;
             messages = 0;
@@ -158,12 +158,12 @@ public final class BatchingDelay implements Runnable {
         seen.nanos += elapsedNanos;
         moment++;
         if (moment == MOMENTS) {
-            double same = worth ? SAME_TO_GO_ON : SAME_TO_BEGIN;
+            double same = worth ? MIN_RATE_RATIO_TO_CONTINUE : MIN_RATE_RATIO_TO_START;
             worth =
                     isDense()
                             && with.messagesPerNano() >= same * without.messagesPerNano()
                             && with.turnsPerNano() <= FEWER * without.turnsPerNano();
-            vain = worth ? 0 : Math.min(vain + 1, MOST_DOUBLINGS);
+            failedProbes = worth ? 0 : Math.min(failedProbes + 1, MOST_DOUBLINGS);
         }
     }
 }

@@ -45,7 +45,7 @@ public final class DisposableThreads {
         thread.setContextClassLoader(loader);
         thread.start();
         if (!joinUninterruptibly(thread, nanos)) {
-            String standing = standing(thread);
+            String standing = stackLocation(thread);
             thread.interrupt();
             joinUninterruptibly(thread, INTERRUPTED_NANOS);
             throw new TimeoutException(standing);
@@ -54,7 +54,7 @@ public final class DisposableThreads {
     }
 
     /** Describes a thread's top stack frame and, if that is in the JDK, the caller outside it. */
-    private static String standing(Thread thread) {
+    private static String stackLocation(Thread thread) {
         StackTraceElement[] stack = thread.getStackTrace();
         String top = stack.length == 0 ? "its end" : String.valueOf(stack[0]);
         for (StackTraceElement frame : stack) {

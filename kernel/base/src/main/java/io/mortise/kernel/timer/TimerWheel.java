@@ -302,16 +302,16 @@ public final class TimerWheel<T> {
             tick = next;
             for (int wheel = WHEELS - 1; wheel > 0; wheel--) {
                 if ((tick & (1L << wheel * SLOT_BITS) - 1) == 0) {
-                    spread(wheel, (int) (tick >> wheel * SLOT_BITS) & SLOTS - 1);
+                    cascade(wheel, (int) (tick >> wheel * SLOT_BITS) & SLOTS - 1);
                 }
             }
-            tell((int) tick & SLOTS - 1, visitor);
+            expireSlot((int) tick & SLOTS - 1, visitor);
         }
         tick = Math.max(tick, now);
     }
 
     /** Moves the timers of a slot that has been reached to the lower wheels. */
-    private void spread(int wheel, int slot) {
+    private void cascade(int wheel, int slot) {
         int timer = head(wheel, slot);
         setHead(wheel, slot, NONE);
         while (timer != NONE) {
@@ -322,7 +322,7 @@ public final class TimerWheel<T> {
     }
 
     @SuppressWarnings("unchecked") // Only add() stores these objects.
-    private void tell(int slot, Visitor<T> visitor) {
+    private void expireSlot(int slot, Visitor<T> visitor) {
         for (int timer = head(0, slot); timer != NONE; timer = head(0, slot)) {
             Rows of = rows(timer);
             T what = (T) of.whats[row(timer)];

@@ -35,7 +35,7 @@ class BatchingDelayTest {
         long resting = 0;
         long nanos = TURN_NANOS;
         for (long end = clock.nanoTime() + MINUTE_NANOS; clock.nanoTime() < end; ) {
-            boolean rested = rest.isWorth(senders.send(nanos));
+            boolean rested = rest.shouldPause(senders.send(nanos));
             nanos = TURN_NANOS + (rested ? rest.nanos() : 0);
             clock.advanceNanos(nanos);
             resting += rested ? nanos : 0;
@@ -92,7 +92,7 @@ class BatchingDelayTest {
     void thereAreNoneForSomeThousandMessagesASecond() {
         for (int turn = 0; turn < 30_000; turn++) { // 2 000 a second beside a disk that takes 2 ms
             clock.advanceNanos(2_000_000);
-            assertThat(rest.isWorth(4)).isFalse();
+            assertThat(rest.shouldPause(4)).isFalse();
         }
     }
 

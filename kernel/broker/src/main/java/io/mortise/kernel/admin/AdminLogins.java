@@ -76,9 +76,9 @@ public final class AdminLogins {
     }
 
     void addRoutes(AdminRouter router) {
-        router.route("GET", "/me", Right.JUDGED_BY_HANDLER, this::me);
-        router.route("POST", "/logout", Right.JUDGED_BY_HANDLER, this::logOut);
-        router.route("POST", "/login-links", Right.JUDGED_BY_HANDLER, this::newLink);
+        router.route("GET", "/me", Right.CHECKED_BY_HANDLER, this::me);
+        router.route("POST", "/logout", Right.CHECKED_BY_HANDLER, this::logOut);
+        router.route("POST", "/login-links", Right.CHECKED_BY_HANDLER, this::newLink);
     }
 
     boolean isAdminToken(byte[] shown) {

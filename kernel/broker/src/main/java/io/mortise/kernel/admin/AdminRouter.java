@@ -46,7 +46,7 @@ public final class AdminRouter implements Administration {
      * The limit for requests that need a share of {@link WorkingMemory}. They are counted
      * separately, so that they cannot crowd out other requests.
      */
-    private static final int MAX_TAKING_TURNS = 256;
+    private static final int MAX_MEMORY_LIMITED_REQUESTS = 256;
 
     /**
      * The paths that can be followed as events. Their responses have a {@code next}, which the next
@@ -88,8 +88,8 @@ public final class AdminRouter implements Administration {
         this.security = security;
         this.health = health;
         this.metrics = metrics;
-        route("GET", "/health", Right.JUDGED_BY_HANDLER, call -> healthFor(call.rights()));
-        route("GET", "/openapi.json", Right.JUDGED_BY_HANDLER, _ -> OpenApiDocument.read());
+        route("GET", "/health", Right.CHECKED_BY_HANDLER, call -> healthFor(call.rights()));
+        route("GET", "/openapi.json", Right.CHECKED_BY_HANDLER, _ -> OpenApiDocument.read());
         logins.addRoutes(this);
         audit.addRoutes(this);
     }
@@ -134,7 +134,7 @@ public final class AdminRouter implements Administration {
         CompletableFuture<Response> answer = new CompletableFuture<>();
         WorkingMemory.Share share = memory.shareOf(request);
         AtomicInteger count = share == null ? running : takingTurns;
-        int limit = share == null ? MAX_AT_ONCE : MAX_TAKING_TURNS;
+        int limit = share == null ? MAX_AT_ONCE : MAX_MEMORY_LIMITED_REQUESTS;
         if (count.incrementAndGet() > limit) {
             count.decrementAndGet();
             answer.complete(

@@ -70,7 +70,7 @@ public final class BackupRoutes {
         BackupSource now = source.now();
         String name = String.valueOf(file.getFileName());
         Path folder = file.resolveSibling("");
-        BackupRun.Made made;
+        BackupRun.Result made;
         try {
             made = BackupRun.create(now, DiskFileLayer.ownerOnly(folder), name);
         } catch (NotDirectoryException absent) {

@@ -21,7 +21,7 @@ public final class ConnectorPluginRoutes {
     /** Adds the routes. */
     public static void add(AdminRouter router, ConnectorCatalog catalog) {
         var routes = new ConnectorPluginRoutes(catalog);
-        router.route("GET", "/connector-plugins", Right.JUDGED_BY_HANDLER, routes::list);
+        router.route("GET", "/connector-plugins", Right.CHECKED_BY_HANDLER, routes::list);
         Right describe = Right.to(Operation.DESCRIBE, ResourceType.PLUGIN);
         router.route("GET", "/connector-plugins/{name}", describe, routes::describe);
     }

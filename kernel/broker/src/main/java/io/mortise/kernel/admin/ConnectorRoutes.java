@@ -41,20 +41,20 @@ public final class ConnectorRoutes {
     /** Adds the routes. */
     public static void add(AdminRouter router, ConnectorRuntime connectors) {
         ConnectorRoutes routes = new ConnectorRoutes(connectors);
-        router.route("GET", "/connectors", Right.JUDGED_BY_HANDLER, routes::list);
+        router.route("GET", "/connectors", Right.CHECKED_BY_HANDLER, routes::list);
         router.route(
-                "POST", "/connectors", Right.JUDGED_BY_HANDLER, routes.defining(routes::create));
+                "POST", "/connectors", Right.CHECKED_BY_HANDLER, routes.defining(routes::create));
         router.route(
                 "POST",
                 "/connectors/validate",
-                Right.JUDGED_BY_HANDLER,
+                Right.CHECKED_BY_HANDLER,
                 routes.defining(routes::validate));
         router.route(
                 "POST",
                 "/connectors/test",
-                Right.JUDGED_BY_HANDLER,
+                Right.CHECKED_BY_HANDLER,
                 routes.defining(routes::tested));
-        router.route("POST", "/connectors/try", Right.JUDGED_BY_HANDLER, routes::tryNew);
+        router.route("POST", "/connectors/try", Right.CHECKED_BY_HANDLER, routes::tryNew);
         Right describe = Right.to(Operation.DESCRIBE, ResourceType.CONNECTOR);
         Right alter = Right.to(Operation.ALTER, ResourceType.CONNECTOR);
         Right delete = Right.to(Operation.DELETE, ResourceType.CONNECTOR);

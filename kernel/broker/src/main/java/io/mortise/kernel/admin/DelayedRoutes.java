@@ -42,7 +42,7 @@ public final class DelayedRoutes {
     public static void add(AdminRouter router, BrokerTopics topics, HeldDirectory held) {
         var routes = new DelayedRoutes(topics, held);
         Right delete = Right.to(Operation.DELETE, ResourceType.TOPIC);
-        router.route("GET", "/delayed", Right.JUDGED_BY_HANDLER, routes::summaries);
+        router.route("GET", "/delayed", Right.CHECKED_BY_HANDLER, routes::summaries);
         router.route(
                 "GET",
                 "/delayed/{name}",

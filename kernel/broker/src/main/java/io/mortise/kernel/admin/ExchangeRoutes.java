@@ -26,8 +26,8 @@ public final class ExchangeRoutes {
     /** Adds the routes. */
     public static void add(AdminRouter router, RunningProtocols protocols) {
         var routes = new ExchangeRoutes(protocols);
-        router.route("GET", "/exchanges", Right.JUDGED_BY_HANDLER, routes::exchanges);
-        router.route("GET", "/bindings", Right.JUDGED_BY_HANDLER, routes::bindings);
+        router.route("GET", "/exchanges", Right.CHECKED_BY_HANDLER, routes::exchanges);
+        router.route("GET", "/bindings", Right.CHECKED_BY_HANDLER, routes::bindings);
         router.route("GET", "/policies", Right.toBroker(Operation.DESCRIBE), routes::policies);
     }
 

@@ -46,7 +46,7 @@ public final class GroupRoutes {
     /** Adds the routes. */
     public static void add(AdminRouter router, RunningProtocols protocols, Topics topics) {
         var routes = new GroupRoutes(protocols, topics);
-        router.route("GET", "/groups", Right.JUDGED_BY_HANDLER, routes::list);
+        router.route("GET", "/groups", Right.CHECKED_BY_HANDLER, routes::list);
         router.route(
                 "GET",
                 "/groups/{name}",

@@ -56,11 +56,11 @@ public final class MessageRoutes {
             DirectPublisher publisher,
             Tracing tracing) {
         var routes = new MessageRoutes(topics, browser);
-        router.route("GET", "/messages", Right.JUDGED_BY_HANDLER, routes::read);
+        router.route("GET", "/messages", Right.CHECKED_BY_HANDLER, routes::read);
         router.route(
                 "POST",
                 "/messages",
-                Right.JUDGED_BY_HANDLER,
+                Right.CHECKED_BY_HANDLER,
                 new MessagePublishing(topics, publisher, tracing)::publish);
     }
 

@@ -45,7 +45,7 @@ public final class QueueRoutes {
             MessageBrowser browser,
             RunningProtocols protocols) {
         var routes = new QueueRoutes(queues, browser, protocols);
-        Right judged = Right.JUDGED_BY_HANDLER;
+        Right judged = Right.CHECKED_BY_HANDLER;
         router.route("GET", "/queues", judged, routes::list);
         router.route("GET", "/queues/{name}", judged, routes::details);
         router.route("GET", "/queues/{name}/messages", judged, routes::messages);

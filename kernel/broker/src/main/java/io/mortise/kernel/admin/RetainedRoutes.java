@@ -37,8 +37,8 @@ public final class RetainedRoutes {
     /** Adds the routes. */
     public static void add(AdminRouter router, RetainedDirectory retained) {
         var routes = new RetainedRoutes(retained);
-        router.route("GET", "/retained", Right.JUDGED_BY_HANDLER, routes::list);
-        router.route("DELETE", "/retained", Right.JUDGED_BY_HANDLER, routes::delete);
+        router.route("GET", "/retained", Right.CHECKED_BY_HANDLER, routes::list);
+        router.route("DELETE", "/retained", Right.CHECKED_BY_HANDLER, routes::delete);
         router.route(
                 "GET",
                 "/retained/{name}",

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Right(@Nullable Operation operation, ResourceType type, @Nullable String name) {
     /** Leaves it to the handler to check access to each resource that the request involves. */
-    static final Right JUDGED_BY_HANDLER = new Right(null, ResourceType.CLUSTER, null);
+    static final Right CHECKED_BY_HANDLER = new Right(null, ResourceType.CLUSTER, null);
 
     /** Requires the operation on the resource in the path. */
     static Right to(Operation operation, ResourceType type) {

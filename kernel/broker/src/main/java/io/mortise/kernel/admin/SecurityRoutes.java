@@ -63,18 +63,18 @@ public final class SecurityRoutes {
             BrokerSecurity security,
             UsersFileWarnings warnings) {
         SecurityRoutes routes = new SecurityRoutes(users, rules, security, warnings);
-        router.route("GET", "/users", Right.JUDGED_BY_HANDLER, routes::listUsers);
-        router.route("PUT", "/users/{name}", Right.JUDGED_BY_HANDLER, routes::putUser);
+        router.route("GET", "/users", Right.CHECKED_BY_HANDLER, routes::listUsers);
+        router.route("PUT", "/users/{name}", Right.CHECKED_BY_HANDLER, routes::putUser);
         router.route(
                 "DELETE",
                 "/users/{name}",
                 Right.to(Operation.DELETE, ResourceType.USER),
                 routes::removeUser);
-        router.route("GET", "/rules", Right.JUDGED_BY_HANDLER, routes::listRules);
+        router.route("GET", "/rules", Right.CHECKED_BY_HANDLER, routes::listRules);
         router.route(
-                "GET", "/rules/check", Right.JUDGED_BY_HANDLER, new RuleCheck(rules, security));
-        router.route("POST", "/rules", Right.JUDGED_BY_HANDLER, routes::addRule);
-        router.route("DELETE", "/rules/{id}", Right.JUDGED_BY_HANDLER, routes::removeRule);
+                "GET", "/rules/check", Right.CHECKED_BY_HANDLER, new RuleCheck(rules, security));
+        router.route("POST", "/rules", Right.CHECKED_BY_HANDLER, routes::addRule);
+        router.route("DELETE", "/rules/{id}", Right.CHECKED_BY_HANDLER, routes::removeRule);
     }
 
     private Object listUsers(AdminCall call) {
@@ -289,7 +289,7 @@ public final class SecurityRoutes {
                         "patternType",
                         "pattern",
                         "operation");
-        if (ClientResources.meant(body.optional("resource"))) {
+        if (ClientResources.isAll(body.optional("resource"))) {
             return ClientResources.TYPES.stream().map(type -> rule(call, body, type)).toList();
         }
         return List.of(

@@ -53,15 +53,15 @@ public final class TopicRoutes {
         Right describe = Right.to(Operation.DESCRIBE, ResourceType.TOPIC);
         Right delete = Right.to(Operation.DELETE, ResourceType.TOPIC);
         String one = "/topics/{name}";
-        router.route("GET", "/topics", Right.JUDGED_BY_HANDLER, routes::list);
-        router.route("POST", "/topics", Right.JUDGED_BY_HANDLER, routes::create);
+        router.route("GET", "/topics", Right.CHECKED_BY_HANDLER, routes::list);
+        router.route("POST", "/topics", Right.CHECKED_BY_HANDLER, routes::create);
         router.route("GET", one, describe, call -> routes.details(call, routes.topic(call)));
         router.route("PATCH", one, describe, routes::alter);
         router.route("DELETE", one, delete, routes::delete);
         router.route(
                 "GET",
                 "/configs",
-                Right.JUDGED_BY_HANDLER,
+                Right.CHECKED_BY_HANDLER,
                 _ -> Map.of("configs", topics.configKeys()));
     }
 

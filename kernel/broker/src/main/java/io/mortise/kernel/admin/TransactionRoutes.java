@@ -37,7 +37,7 @@ public final class TransactionRoutes {
     /** Adds the route. */
     public static void add(AdminRouter router, Topics topics, OpenTransactions ages, Clock clock) {
         var routes = new TransactionRoutes(topics, ages, clock);
-        router.route("GET", "/transactions", Right.JUDGED_BY_HANDLER, routes::list);
+        router.route("GET", "/transactions", Right.CHECKED_BY_HANDLER, routes::list);
     }
 
     /** Counts the offsets of a topic that readers of committed records cannot see yet. */

@@ -62,7 +62,7 @@ public final class BackupRun {
      * @param bytes the size of the file
      * @param leftOut the topics whose logs were omitted because their engine does not persist data
      */
-    public record Made(int logs, long batches, long bytes, List<String> leftOut) {}
+    public record Result(int logs, long batches, long bytes, List<String> leftOut) {}
 
     /** A log and the offset up to which it is copied. */
     private record Cut(BrokerTopic topic, int partition, long end) {}
@@ -78,13 +78,13 @@ public final class BackupRun {
      *
      * @throws RefusedException if the backup fails; no file is left behind
      */
-    public static Made create(BackupSource source, FileLayer target, String name) {
+    public static Result create(BackupSource source, FileLayer target, String name) {
         return new BackupRun(source, target).create(name);
     }
 
-    private Made create(String name) {
+    private Result create(String name) {
         String beside = name + ".part";
-        try (Registration _ = source.logs().holdStill()) {
+        try (Registration _ = source.logs().freezeForBackup()) {
             if (target.exists(name)) {
                 throw new RefusedException(
                         Reason.RESOURCE_EXISTS, name + " exists already; choose another name");
@@ -96,7 +96,7 @@ public final class BackupRun {
             }
             target.rename(beside, name);
             target.forceDirectory("");
-            return new Made(logs, batches, bytes, List.copyOf(leftOut));
+            return new Result(logs, batches, bytes, List.copyOf(leftOut));
         } catch (RefusedException refused) {
             discard(beside);
             throw refused;

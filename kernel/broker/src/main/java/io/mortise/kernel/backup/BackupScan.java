@@ -30,7 +30,7 @@ public final class BackupScan {
     private long position;
     private long number;
 
-    private @Nullable BackupAbout about;
+    private @Nullable BackupOrigin about;
     private @Nullable BackedUpLog log;
     private @Nullable String fileName;
     private long nextOffset;
@@ -77,7 +77,7 @@ public final class BackupScan {
         if (position != size) {
             throw fault(position, (size - position) + " unexpected bytes follow the end frame");
         }
-        BackupAbout whose = about;
+        BackupOrigin whose = about;
         if (whose == null) {
             throw fault(0, "the frame that identifies the cluster is missing");
         }
@@ -144,7 +144,7 @@ public final class BackupScan {
 
     private void take(byte kind, ByteBuffer payload) throws IOException {
         switch (kind) {
-            case BackupFormat.ABOUT -> about = BackupAbout.decode(payload);
+            case BackupFormat.ABOUT -> about = BackupOrigin.decode(payload);
             case BackupFormat.LOG -> log(BackedUpLog.decode(payload));
             case BackupFormat.BATCHES -> batches(payload);
             case BackupFormat.LOG_END -> logEnd(payload);

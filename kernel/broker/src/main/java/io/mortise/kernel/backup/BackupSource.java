@@ -14,7 +14,7 @@ import io.mortise.spi.runtime.Scheduler;
  * @param plugins the directory {@code data/plugins}
  */
 public record BackupSource(
-        BackupAbout about,
+        BackupOrigin about,
         Metadata metadata,
         BrokerTopics topics,
         LogHost logs,

@@ -14,7 +14,7 @@ import java.util.List;
  * @param highestEpoch the highest leader epoch, or -1 if there are no logs
  */
 public record BackupSummary(
-        BackupAbout about,
+        BackupOrigin about,
         MetadataImage image,
         List<byte[]> metadata,
         List<String> files,

@@ -63,8 +63,8 @@ final class AuthenticatorActivator implements PluginActivator<AuthenticatorProvi
     }
 
     @Override
-    public Parting parting() {
-        return Parting.NEVER;
+    public RemovalPolicy parting() {
+        return RemovalPolicy.NEVER;
     }
 
     /** The context of an authentication plugin. */

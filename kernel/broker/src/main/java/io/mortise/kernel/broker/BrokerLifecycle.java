@@ -24,7 +24,7 @@ import io.mortise.kernel.admin.TopicConsumerRoutes;
 import io.mortise.kernel.admin.TopicDependents;
 import io.mortise.kernel.admin.TopicRoutes;
 import io.mortise.kernel.admin.TransactionRoutes;
-import io.mortise.kernel.backup.BackupAbout;
+import io.mortise.kernel.backup.BackupOrigin;
 import io.mortise.kernel.backup.BackupSource;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.UsersFile;
@@ -218,14 +218,14 @@ final class BrokerLifecycle implements AutoCloseable {
             LOG.trace("Polling for readiness: {}", looking);
             boolean serves = ready.await(nanos, TimeUnit.NANOSECONDS);
             if (!serves) {
-                LOG.warn("Not ready yet: {}", readiness.underWay());
+                LOG.warn("Not ready yet: {}", readiness.pendingSteps());
             }
             return serves;
         }
     }
 
     private void look(CountDownLatch ready) {
-        if (readiness.underWay().isEmpty()) {
+        if (readiness.pendingSteps().isEmpty()) {
             ready.countDown();
         }
     }
@@ -671,7 +671,7 @@ final class BrokerLifecycle implements AutoCloseable {
 
     private BackupSource backupSource(BrokerTopics served) throws IOException {
         int node = directory.nodeId();
-        var about = new BackupAbout(clock.wallMillis(), node, directory.clusterId(), version());
+        var about = new BackupOrigin(clock.wallMillis(), node, directory.clusterId(), version());
         return new BackupSource(
                 about, metadata, served, logs.logs(), files.below("plugins"), scheduler);
     }
@@ -702,12 +702,12 @@ final class BrokerLifecycle implements AutoCloseable {
         }
     }
 
-    private <R> R opened(R room, RoomClosing<R> closing) {
+    private <R> R opened(R room, Closer<R> closing) {
         closings.push(() -> closing.close(room));
         return room;
     }
 
-    private interface RoomClosing<R> {
+    private interface Closer<R> {
         void close(R room) throws Exception;
     }
 

@@ -76,8 +76,8 @@ final class ConnectorActivator<P> implements PluginActivator<P> {
 
     /** Connectors go on where they were when their plugin is back. */
     @Override
-    public Parting parting() {
-        return Parting.WAITS;
+    public RemovalPolicy parting() {
+        return RemovalPolicy.WAITS;
     }
 
     @Override

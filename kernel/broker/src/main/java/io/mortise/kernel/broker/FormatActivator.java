@@ -39,8 +39,8 @@ final class FormatActivator implements PluginActivator<FormatProvider> {
 
     /** Connectors wait until their format is back, and then resume. */
     @Override
-    public Parting parting() {
-        return Parting.WAITS;
+    public RemovalPolicy parting() {
+        return RemovalPolicy.WAITS;
     }
 
     @Override

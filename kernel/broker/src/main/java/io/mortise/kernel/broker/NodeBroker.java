@@ -63,7 +63,7 @@ final class NodeBroker implements Broker {
         this.tracing = tracing;
         this.memory = memory;
         this.nodes = List.of(new Node(nodeId, List.of()));
-        producerIds.putBy();
+        producerIds.refillReserve();
     }
 
     @Override

@@ -115,7 +115,7 @@ final class OtherReaders implements Topics.TopicListener {
         if (candidates.isEmpty()) {
             return true;
         }
-        if (!readiness.underWay().isEmpty() || !readiness.areSessionsReplayed()) {
+        if (!readiness.pendingSteps().isEmpty() || !readiness.areSessionsReplayed()) {
             return false; // A protocol lists no groups until it has loaded them.
         }
         List<Topic> subscribed = SubscribedTopics.among(candidates, sessions);

@@ -27,14 +27,14 @@ final class ProducerIds {
     CompletionStage<ProducerIdBlock> allocate() {
         ProducerIdBlock ready = takeReserve();
         if (ready != null) {
-            putBy();
+            refillReserve();
             return CompletableFuture.completedFuture(ready);
         }
         return metadata.allocateProducerIds()
                 .whenComplete(
                         (block, _) -> {
                             if (block != null) {
-                                putBy();
+                                refillReserve();
                             }
                         });
     }
@@ -46,7 +46,7 @@ final class ProducerIds {
     }
 
     /** Fetches a reserve block asynchronously, unless there is one or a fetch is in progress. */
-    void putBy() {
+    void refillReserve() {
         synchronized (this) {
             if (fetching || reserve != null) {
                 return;

@@ -66,11 +66,11 @@ final class Readiness {
     }
 
     boolean ready() {
-        return underWay().isEmpty() && missing(failedPlugins()).isEmpty();
+        return pendingSteps().isEmpty() && missing(failedPlugins()).isEmpty();
     }
 
     Health health() {
-        List<String> waitingFor = underWay();
+        List<String> waitingFor = pendingSteps();
         List<String> failed = failedPlugins();
         waitingFor.addAll(missing(failed));
         List<Alarm> active = alarms.get();
@@ -79,7 +79,7 @@ final class Readiness {
     }
 
     /** Describes the pending steps that will finish without an operator's action. */
-    List<String> underWay() {
+    List<String> pendingSteps() {
         var waitingFor = new ArrayList<String>();
         if (!started) {
             waitingFor.add("the broker is starting or stopping");

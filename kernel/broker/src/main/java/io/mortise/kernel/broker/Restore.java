@@ -190,9 +190,9 @@ final class Restore {
         String cluster = found.about().clusterId();
         String where = files.root().toString();
         try (DataDirectory _ = DataDirectory.open(files, where, node, cluster, random)) {
-            ImageChunks.found(files, METADATA, found.metadata());
+            ImageChunks.createLocalLog(files, METADATA, found.metadata());
             if (found.highestEpoch() >= 0) {
-                new EpochFloor(files.below("partitions")).reach(found.highestEpoch());
+                new EpochFloor(files.below("partitions")).reserveAtLeast(found.highestEpoch());
             }
             logs(files, found, new LogDirectoryIdentity(cluster, node));
         }

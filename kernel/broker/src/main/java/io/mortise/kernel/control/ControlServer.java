@@ -3,7 +3,7 @@
 package io.mortise.kernel.control;
 
 import io.mortise.kernel.admin.AdminRouter;
-import io.mortise.kernel.plugin.Json;
+import io.mortise.kernel.plugin.StreamingJson;
 import io.mortise.kernel.runtime.OwnerOnlySocket;
 import io.mortise.spi.Reason;
 import io.mortise.spi.admin.Administration;
@@ -152,7 +152,7 @@ public final class ControlServer implements AutoCloseable {
 
     private static Response error(int status, Reason reason, String message) {
         return new Response(
-                status, Json.bytes(Map.of("reason", reason.name(), "message", message)));
+                status, StreamingJson.bytes(Map.of("reason", reason.name(), "message", message)));
     }
 
     private static void write(OutputStream out, Response response) throws IOException {

@@ -7,7 +7,7 @@ import io.mortise.kernel.admin.CallerRights;
 import io.mortise.kernel.plugin.BundleFile;
 import io.mortise.kernel.plugin.BundleSignature;
 import io.mortise.kernel.plugin.Capability;
-import io.mortise.kernel.plugin.Json;
+import io.mortise.kernel.plugin.StreamingJson;
 import io.mortise.kernel.plugin.PluginDescriptor;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginPlan;
@@ -259,7 +259,7 @@ public final class PluginRequests implements AdminResource {
     }
 
     private static Response ok(Object body) {
-        return new Response(200, Json.bytes(body));
+        return new Response(200, StreamingJson.bytes(body));
     }
 
     private static Response refusal(Refusal refusal) {
@@ -281,7 +281,7 @@ public final class PluginRequests implements AdminResource {
     private static Response refusal(int status, Refusal refusal) {
         return new Response(
                 status,
-                Json.bytes(
+                StreamingJson.bytes(
                         Map.of("reason", refusal.reason().name(), "message", refusal.message())));
     }
 

@@ -54,7 +54,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private final Metadata metadata;
     private final boolean anonymous;
     private final AuthenticatorChain chain = new AuthenticatorChain();
-    private final ProcessorQueue processors;
+    private final CpuTaskQueue processors;
     private final Logins logins;
     private final Proofs proofs;
     private final VerifiedCredentials remembered;
@@ -84,7 +84,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
             Executor busy) {
         this.metadata = metadata;
         this.anonymous = anonymous;
-        this.processors = new ProcessorQueue(busy, BackgroundThreads.atOnce());
+        this.processors = new CpuTaskQueue(busy, BackgroundThreads.recommendedParallelism());
         this.refusals = new RefusalLog(clock);
         this.logins =
                 new Logins(
@@ -97,7 +97,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                         chain,
                         processors,
                         refusals,
-                        this::welcomeBack);
+                        this::unblockUser);
         this.proofs = new Proofs(metadata, chain, logins, anonymous);
         this.remembered = logins.remembered();
         this.rules = new RuleBook(metadata.image());
@@ -208,7 +208,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
 
     @Override
     public boolean knowsIds() {
-        return rules.knowsIds();
+        return rules.usesClientIds();
     }
 
     @Override
@@ -265,7 +265,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
      * Unblocks a user who was removed from the metadata but has been accepted by an authenticator
      * with its own user store. Does nothing if a user changed during that authentication.
      */
-    private synchronized void welcomeBack(Principal principal, long changesBefore) {
+    private synchronized void unblockUser(Principal principal, long changesBefore) {
         if (removed.contains(principal) && remembered.changes() == changesBefore) {
             Set<Principal> fewer = new HashSet<>(removed);
             fewer.remove(principal);

@@ -45,7 +45,7 @@ final class Logins {
     private static final Verdict GONE = deny(Reason.NOT_READY, "the client has disconnected");
 
     /** Notified of each login that the chain accepts. */
-    interface Welcome {
+    interface LoginListener {
         /**
          * Called with the accepted principal.
          *
@@ -57,11 +57,11 @@ final class Logins {
     private final Metadata metadata;
     private final Scheduler scheduler;
     private final AuthenticatorChain chain;
-    private final ProcessorQueue processors;
+    private final CpuTaskQueue processors;
     private final VerifiedCredentials remembered;
     private final FailedLogins failures;
     private final RefusalLog log;
-    private final Welcome welcome;
+    private final LoginListener welcome;
     private final boolean anonymous;
     private final AtomicInteger waiting = new AtomicInteger();
     private final Counter accepted;
@@ -82,9 +82,9 @@ final class Logins {
             Metrics metrics,
             boolean anonymous,
             AuthenticatorChain chain,
-            ProcessorQueue processors,
+            CpuTaskQueue processors,
             RefusalLog log,
-            Welcome welcome) {
+            LoginListener welcome) {
         this.metadata = metadata;
         this.scheduler = scheduler;
         this.chain = chain;
@@ -300,7 +300,7 @@ final class Logins {
             links = chain.iterator();
             look();
             if (links.hasNext()) {
-                return goOn();
+                return continueChain();
             }
             boolean open = judgedBy.users().isEmpty() && judgedBy.rules().isEmpty();
             return anonymous && open
@@ -316,7 +316,7 @@ final class Logins {
             judgedBy = metadata.image();
         }
 
-        private @Nullable Verdict goOn() {
+        private @Nullable Verdict continueChain() {
             while (links.hasNext()) {
                 ChainLink link = links.next();
                 if (link.isExpensive(credentials)) {
@@ -338,7 +338,7 @@ final class Logins {
             }
             look();
             Verdict verdict = link.authenticate(credentials);
-            return verdict.equals(Verdict.ABSTAIN) ? goOn() : verdict;
+            return verdict.equals(Verdict.ABSTAIN) ? continueChain() : verdict;
         }
 
         /**
@@ -369,7 +369,7 @@ final class Logins {
             answer(
                     executor,
                     () -> {
-                        if (stillHolds(principal)) {
+                        if (isUserUnchanged(principal)) {
                             tell(callback, verdict);
                         } else {
                             queue();
@@ -381,7 +381,7 @@ final class Logins {
          * Returns true if the user is unchanged since the check, or still unknown. Later changes
          * reach the revocation listeners.
          */
-        private boolean stillHolds(Principal principal) {
+        private boolean isUserUnchanged(Principal principal) {
             String name = principal.anonymous() ? credentials.username() : principal.name();
             if (name == null) {
                 return true;

@@ -40,13 +40,13 @@ final class RuleBook {
     }
 
     private final boolean open;
-    private final boolean knowsIds;
+    private final boolean usesClientIds;
     private final Map<TenantId, Map<String, Page>> pages = new HashMap<>();
 
     RuleBook(MetadataImage image) {
         open = image.users().isEmpty() && image.rules().isEmpty();
         Map<TenantId, Map<String, List<AccessRule>>> grouped = new HashMap<>();
-        knowsIds =
+        usesClientIds =
                 image.rules().values().stream()
                         .anyMatch(
                                 rule ->
@@ -84,8 +84,8 @@ final class RuleBook {
     }
 
     /** Returns true if any rule refers to the client id. */
-    boolean knowsIds() {
-        return knowsIds;
+    boolean usesClientIds() {
+        return usesClientIds;
     }
 
     /**

@@ -11,7 +11,7 @@
  *       RuleChecksTest}).
  *   <li>Removing a user or changing its password closes all of its connections ({@code LoginsTest},
  *       {@code AccessTest}).
- *   <li>Failed logins do not delay other clients ({@code LoginsTest}, {@code ProcessorQueueTest}).
+ *   <li>Failed logins do not delay other clients ({@code LoginsTest}, {@code CpuTaskQueueTest}).
  * </ul>
  */
 @NullMarked

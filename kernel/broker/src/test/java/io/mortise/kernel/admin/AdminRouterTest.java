@@ -175,7 +175,7 @@ final class AdminRouterTest {
     @Test
     void healthAnswersWhileOtherRequestsOccupyEverySlot() throws Exception {
         var release = new CompletableFuture<Object>();
-        router.route("GET", "/stuck", Right.JUDGED_BY_HANDLER, _ -> release.join());
+        router.route("GET", "/stuck", Right.CHECKED_BY_HANDLER, _ -> release.join());
         var stuck = new Request("GET", "/api/v1/stuck", Map.of(), null, new byte[0]);
         try {
             CompletableFuture<Response> last;
@@ -344,7 +344,7 @@ final class AdminRouterTest {
         router.route(
                 "GET",
                 "/bug",
-                Right.JUDGED_BY_HANDLER,
+                Right.CHECKED_BY_HANDLER,
                 _ -> {
                     throw new IllegalStateException("on purpose");
                 });
@@ -400,7 +400,7 @@ final class AdminRouterTest {
         router.route(
                 "GET",
                 "/numbers",
-                Right.JUDGED_BY_HANDLER,
+                Right.CHECKED_BY_HANDLER,
                 call -> {
                     Page<Integer> page = Page.of(call);
                     for (int i = 20; i > 0; i--) {

@@ -79,13 +79,13 @@ final class BackupRunTest {
     }
 
     private BackupSource source() {
-        var about = new BackupAbout(1, 7, "a-cluster", "test");
+        var about = new BackupOrigin(1, 7, "a-cluster", "test");
         return new BackupSource(about, metadata, topics, logs.logs(), plugins, scheduler);
     }
 
     @Test
     void holdsInstalledPlugins() throws Exception {
-        BackupRun.Made made = BackupRun.create(source(), target, "b");
+        BackupRun.Result made = BackupRun.create(source(), target, "b");
         BackupSummary found = BackupScan.verify(target, "b");
         assertThat(found.files()).containsExactly("echo-1.jar", "echo-1.jar.sig");
         assertThat(found.about()).isEqualTo(source().about());

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.broker.HostHarness.Client;
 import io.mortise.kernel.metadata.PluginEntry;
-import io.mortise.kernel.metadata.PluginEntry.Wanted;
+import io.mortise.kernel.metadata.PluginEntry.DesiredState;
 import io.mortise.kernel.plugin.EchoBundles;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
@@ -46,14 +46,14 @@ class InstalledPluginsTest {
     void everyCommandIsOneOfTheMetadata() throws Exception {
         byte[] first = EchoBundles.echo("echo", "1.0.0").bytes();
         broker.install(first);
-        assertThat(entry("echo")).isEqualTo(entry("echo", "1.0.0", hash(first), Wanted.ACTIVE));
+        assertThat(entry("echo")).isEqualTo(entry("echo", "1.0.0", hash(first), DesiredState.ACTIVE));
         byte[] second = EchoBundles.echo("echo", "2.0.0").bytes();
         broker.upgrade(second);
-        assertThat(entry("echo")).isEqualTo(entry("echo", "2.0.0", hash(second), Wanted.ACTIVE));
+        assertThat(entry("echo")).isEqualTo(entry("echo", "2.0.0", hash(second), DesiredState.ACTIVE));
         broker.host.stop("echo");
-        assertThat(entry("echo")).isEqualTo(entry("echo", "2.0.0", hash(second), Wanted.STOPPED));
+        assertThat(entry("echo")).isEqualTo(entry("echo", "2.0.0", hash(second), DesiredState.STOPPED));
         broker.host.start("echo");
-        assertThat(entry("echo")).isEqualTo(entry("echo", "2.0.0", hash(second), Wanted.ACTIVE));
+        assertThat(entry("echo")).isEqualTo(entry("echo", "2.0.0", hash(second), DesiredState.ACTIVE));
         assertThat(bundles()).hasSize(1);
         broker.host.uninstall("echo");
         assertThat(broker.metadata.image().plugins().isEmpty()).isTrue();
@@ -202,13 +202,13 @@ class InstalledPluginsTest {
         restart();
         assertThat(shown()).containsExactly("echo 1.0.0 ACTIVE");
         broker.host.stop("echo");
-        assertThat(entry("echo")).isEqualTo(entry("echo", "", "", Wanted.STOPPED));
+        assertThat(entry("echo")).isEqualTo(entry("echo", "", "", DesiredState.STOPPED));
         restart();
         assertThat(shown()).containsExactly("echo 1.0.0 STOPPED");
         broker.host.start("echo");
         assertThat(entry("echo")).isNull();
         broker.host.uninstall("echo");
-        assertThat(entry("echo")).isEqualTo(entry("echo", "", "", Wanted.REMOVED));
+        assertThat(entry("echo")).isEqualTo(entry("echo", "", "", DesiredState.REMOVED));
         restart();
         assertThat(shown()).isEmpty();
         broker.install(EchoBundles.echo("echo", "2.0.0"));
@@ -246,7 +246,7 @@ class InstalledPluginsTest {
         return broker.metadata.image().plugins().find(id);
     }
 
-    private static PluginEntry entry(String id, String version, String hash, Wanted wanted) {
+    private static PluginEntry entry(String id, String version, String hash, DesiredState wanted) {
         return new PluginEntry(id, "protocol", version, hash, wanted);
     }
 

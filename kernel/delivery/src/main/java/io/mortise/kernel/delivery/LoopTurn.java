@@ -143,7 +143,7 @@ public final class LoopTurn implements Runnable {
     @Override
     public void run() {
         end();
-        if (rest != null && rest.isWorth(messages)) {
+        if (rest != null && rest.shouldPause(messages)) {
             loop.execute(rest); // behind the answers of this turn
         }
         messages = 0;

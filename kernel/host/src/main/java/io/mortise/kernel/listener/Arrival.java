@@ -15,9 +15,9 @@ record Arrival(
         String listener,
         boolean encrypted,
         ReadBuffers buffers,
-        FirstFrames.Pending pending) {
+        FirstFrameTimeouts.Pending pending) {
     /** Returns a copy for a handover to another plugin, with that plugin's first-frame timeout. */
-    Arrival again(FirstFrames.Pending next) {
+    Arrival again(FirstFrameTimeouts.Pending next) {
         return new Arrival(channel, listener, encrypted, buffers, next);
     }
 }

@@ -38,7 +38,7 @@ final class Claim {
     private final String name;
     private final ListenerSettings settings;
     private final @Nullable Port port;
-    private final FirstFrames firstFrames;
+    private final FirstFrameTimeouts firstFrames;
     private final Clock clock;
     private final AtomicInteger open = new AtomicInteger();
     private final Counter refused;
@@ -70,7 +70,7 @@ final class Claim {
         this.port = port;
         this.clock = clock;
         long timeoutNanos = TimeUnit.SECONDS.toNanos(request.spec().firstFrameTimeoutSeconds());
-        this.firstFrames = new FirstFrames(clock, timeoutNanos, metrics.overdue());
+        this.firstFrames = new FirstFrameTimeouts(clock, timeoutNanos, metrics.overdue());
         this.refused = metrics.refused(name);
         shown.add(metrics.connections(name, open::get));
         ServerCertificate certificate = port == null ? null : port.entrance().certificate();
@@ -113,7 +113,7 @@ final class Claim {
         return request.plugin();
     }
 
-    FirstFrames firstFrames() {
+    FirstFrameTimeouts firstFrames() {
         return firstFrames;
     }
 
@@ -144,7 +144,7 @@ final class Claim {
         if (refusal != null) {
             counted.decrementAndGet();
             refused.add(1);
-            Closings.tell(channel, refusal);
+            ConnectionCloseLog.log(channel, refusal);
             return false;
         }
         channel.closeFuture().addListener(closed -> counted.decrementAndGet());
@@ -184,7 +184,7 @@ final class Claim {
     }
 
     /** Starts a channel's first-frame timeout. */
-    FirstFrames.Pending expect(Channel channel) {
+    FirstFrameTimeouts.Pending expect(Channel channel) {
         return firstFrames.add(channel);
     }
 
@@ -201,7 +201,7 @@ final class Claim {
     /** Calls the plugin to add its handlers to the channel. */
     void open(Arrival arrival) {
         Channel channel = arrival.channel();
-        if (!(Peers.of(channel) instanceof InetSocketAddress remote)) {
+        if (!(PeerAddress.of(channel) instanceof InetSocketAddress remote)) {
             channel.close();
             return;
         }

@@ -72,7 +72,7 @@ public final class ClientControl {
                         });
         ConnectedClient client = handler();
         if (client == null) {
-            Closings.tell(channel, reason);
+            ConnectionCloseLog.log(channel, reason);
             channel.close();
         } else {
             client.disconnect(reason);

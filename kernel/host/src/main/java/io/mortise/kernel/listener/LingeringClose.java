@@ -39,13 +39,13 @@ final class LingeringClose extends ChannelOutboundHandlerAdapter {
         if (!promise.isVoid()) {
             channel.closeFuture().addListener(closed -> promise.trySuccess());
         }
-        if (ctx.pipeline().get(Rest.class) == null) {
+        if (ctx.pipeline().get(DiscardHandler.class) == null) {
             linger(ctx, duplex);
         }
     }
 
     private static void linger(ChannelHandlerContext ctx, DuplexChannel channel) {
-        var rest = new Rest(ctx);
+        var rest = new DiscardHandler(ctx);
         ctx.pipeline().addFirst(rest);
         channel.shutdownOutput()
                 .addListener(
@@ -64,12 +64,12 @@ final class LingeringClose extends ChannelOutboundHandlerAdapter {
     }
 
     /** The first handler in the pipeline of a closing connection. It discards all input. */
-    private static final class Rest extends ChannelInboundHandlerAdapter {
+    private static final class DiscardHandler extends ChannelInboundHandlerAdapter {
         private final ChannelHandlerContext behind;
         private int bytes;
         private boolean told;
 
-        Rest(ChannelHandlerContext behind) {
+        DiscardHandler(ChannelHandlerContext behind) {
             this.behind = behind;
         }
 

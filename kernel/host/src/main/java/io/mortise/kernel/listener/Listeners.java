@@ -293,7 +293,7 @@ public final class Listeners implements AutoCloseable {
                         accepting,
                         Entrance.of(name, wanted),
                         wanted,
-                        new FirstFrames(clock, UNDECIDED_NANOS, metrics.overdue()));
+                        new FirstFrameTimeouts(clock, UNDECIDED_NANOS, metrics.overdue()));
         try {
             bindAll(name, wanted, number, port);
             if (request.spec().secondPortOffset() != 0) {
@@ -424,7 +424,7 @@ public final class Listeners implements AutoCloseable {
         for (Port port : ports()) {
             ServerCertificate certificate = port.entrance().certificate();
             if (certificate != null) {
-                certificate.look();
+                certificate.poll();
             }
         }
     }

@@ -36,7 +36,7 @@ final class Port {
     private final EventLoopGroup accepting;
     private final Entrance entrance;
     private final ListenerSettings settings;
-    private final FirstFrames undecided;
+    private final FirstFrameTimeouts undecided;
     private final List<Channel> servers = new ArrayList<>();
     private final List<Claim> claims = new ArrayList<>();
     private final Set<String> holders = new HashSet<>();
@@ -49,7 +49,7 @@ final class Port {
             EventLoopGroup accepting,
             Entrance entrance,
             ListenerSettings settings,
-            FirstFrames undecided) {
+            FirstFrameTimeouts undecided) {
         this.transport = transport;
         this.accepting = accepting;
         this.entrance = entrance;
@@ -160,7 +160,7 @@ final class Port {
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             Channel child = (Channel) message;
             if (!entrance.admits(child)) {
-                Closings.tell(child, "it is not among the addresses of proxyProtocol.from");
+                ConnectionCloseLog.log(child, "it is not among the addresses of proxyProtocol.from");
                 child.unsafe().closeForcibly();
                 return;
             }
@@ -192,7 +192,7 @@ final class Port {
 
         private void look(Channel child, List<Claim> takers) {
             ReadBuffers buffers = ReadBuffers.of(child);
-            child.pipeline().addLast(new Looking(takers, buffers));
+            child.pipeline().addLast(new DetectionInitializer(takers, buffers));
             accepting
                     .register(child)
                     .addListener(
@@ -205,11 +205,11 @@ final class Port {
     }
 
     /** Adds protocol detection to a channel that was accepted on a shared port. */
-    private final class Looking extends ChannelInitializer<Channel> {
+    private final class DetectionInitializer extends ChannelInitializer<Channel> {
         private final List<Claim> takers;
         private final ReadBuffers buffers;
 
-        Looking(List<Claim> takers, ReadBuffers buffers) {
+        DetectionInitializer(List<Claim> takers, ReadBuffers buffers) {
             this.takers = takers;
             this.buffers = buffers;
         }

@@ -20,14 +20,14 @@ final class ProtocolChoice extends HeldBytes {
     private final List<Claim> claims;
     private final ReadBuffers buffers;
     private final boolean encrypted;
-    private final FirstFrames.Pending pending;
+    private final FirstFrameTimeouts.Pending pending;
     private boolean moving;
 
     ProtocolChoice(
             List<Claim> claims,
             ReadBuffers buffers,
             boolean encrypted,
-            FirstFrames.Pending pending) {
+            FirstFrameTimeouts.Pending pending) {
         this.claims = claims;
         this.buffers = buffers;
         this.encrypted = encrypted;
@@ -59,7 +59,7 @@ final class ProtocolChoice extends HeldBytes {
             undecided |= detection == Detection.NEED_MORE;
         }
         if (!undecided || length == MAX_BYTES) {
-            Closings.tell(ctx.channel(), "its first bytes match no protocol of this port");
+            ConnectionCloseLog.log(ctx.channel(), "its first bytes match no protocol of this port");
             ctx.close();
         }
     }

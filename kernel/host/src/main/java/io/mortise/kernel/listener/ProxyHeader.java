@@ -47,7 +47,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
             if (protocol == HAProxyProxiedProtocol.TCP4
                     || protocol == HAProxyProxiedProtocol.TCP6) {
                 InetAddress client = InetAddress.ofLiteral(header.sourceAddress());
-                Peers.proxied(ctx.channel(), new InetSocketAddress(client, header.sourcePort()));
+                PeerAddress.proxied(ctx.channel(), new InetSocketAddress(client, header.sourcePort()));
             }
         } finally {
             ReferenceCountUtil.release(message);
@@ -61,9 +61,9 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (!failed) {
             failed = true;
-            Closings.tell(
+            ConnectionCloseLog.log(
                     ctx.channel(),
-                    "no PROXY header: " + Closings.printable(String.valueOf(cause.getMessage())));
+                    "no PROXY header: " + ConnectionCloseLog.printable(String.valueOf(cause.getMessage())));
             ctx.close();
         }
     }

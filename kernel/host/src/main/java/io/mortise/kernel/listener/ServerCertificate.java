@@ -66,7 +66,7 @@ final class ServerCertificate {
      * Polls the files and loads changed contents once two consecutive polls agree, which gives the
      * writer time to finish. May block, and must not be called concurrently.
      */
-    void look() {
+    void poll() {
         Look before = seen;
         try {
             seen = new Look(tls.files().get(), "");
@@ -100,13 +100,13 @@ final class ServerCertificate {
     }
 
     private Loaded load(Pem files) {
-        X509Certificate[] chain = read("certificate", () -> Pems.certificates(files.certificate()));
+        X509Certificate[] chain = read("certificate", () -> PemParser.certificates(files.certificate()));
         SslContextBuilder context =
                 SslContextBuilder.forServer(
-                        read("key", () -> Pems.key(files.key(), chain[0])), chain);
+                        read("key", () -> PemParser.key(files.key(), chain[0])), chain);
         String clients = files.clients();
         if (clients != null) {
-            X509Certificate[] authorities = read("clients", () -> Pems.certificates(clients));
+            X509Certificate[] authorities = read("clients", () -> PemParser.certificates(clients));
             context.trustManager(authorities)
                     .clientAuth(
                             tls.requireClientCertificate()

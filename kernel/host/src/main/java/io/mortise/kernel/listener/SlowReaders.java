@@ -99,7 +99,7 @@ public final class SlowReaders implements AutoCloseable {
             long bytes = stuck.get(i).getValue();
             total -= bytes;
             closed.add(1);
-            Closings.tell(
+            ConnectionCloseLog.log(
                     channel,
                     "it has not read " + bytes + " pending bytes, and direct memory is short");
             // Bypass the handlers: TLS and HTTP/2 would wait until their last frame is written.

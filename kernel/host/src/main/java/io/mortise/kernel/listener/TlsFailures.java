@@ -29,7 +29,7 @@ final class TlsFailures extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof DecoderException && cause.getCause() instanceof SSLException why) {
-            Closings.tell(ctx.channel(), why.toString());
+            ConnectionCloseLog.log(ctx.channel(), why.toString());
             ctx.close();
         } else {
             ctx.fireExceptionCaught(cause);

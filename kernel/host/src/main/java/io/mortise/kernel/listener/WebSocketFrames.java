@@ -182,7 +182,7 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     }
 
     private void fail(ChannelHandlerContext ctx, int status, String why) {
-        Closings.tell(ctx.channel(), "a WebSocket frame " + why);
+        ConnectionCloseLog.log(ctx.channel(), "a WebSocket frame " + why);
         ending = status;
     }
 

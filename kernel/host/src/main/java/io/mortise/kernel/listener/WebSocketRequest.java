@@ -66,12 +66,12 @@ record WebSocketRequest(Channel channel, String target, HttpHeaders headers) {
                     channel,
                     BAD_REQUEST,
                     "send Sec-WebSocket-Key, and ask for the subprotocol 'mqtt'");
-        } else if (!Origins.allow(settings, headers.get(ORIGIN), headers.get(HOST))) {
+        } else if (!OriginPolicy.allow(settings, headers.get(ORIGIN), headers.get(HOST))) {
             refuse(
                     channel,
                     FORBIDDEN,
                     "a page of the origin '%s' may not connect: name it in listeners.%s.websocket.origins"
-                            .formatted(Closings.printable(headers.get(ORIGIN)), listener));
+                            .formatted(ConnectionCloseLog.printable(headers.get(ORIGIN)), listener));
         } else {
             return true;
         }
@@ -86,7 +86,7 @@ record WebSocketRequest(Channel channel, String target, HttpHeaders headers) {
                         .map(pair -> pair.substring(4).replace("\"", ""));
         return Stream.of(standard, values("X-Forwarded-For"), values("X-Real-IP"))
                 .flatMap(clients -> clients)
-                .anyMatch(client -> !Origins.isThisMachine(client));
+                .anyMatch(client -> !OriginPolicy.isThisMachine(client));
     }
 
     private Stream<String> values(String name) {
@@ -106,7 +106,7 @@ record WebSocketRequest(Channel channel, String target, HttpHeaders headers) {
 
     /** Sends an error response with the reason, and closes the connection. */
     static void refuse(Channel channel, HttpResponseStatus status, String why) {
-        Closings.tell(channel, why);
+        ConnectionCloseLog.log(channel, why);
         String body = why + "\n";
         String answer =
                 ("HTTP/1.1 " + status + "\r\nConnection: close\r\nSec-WebSocket-Version: 13\r\n")

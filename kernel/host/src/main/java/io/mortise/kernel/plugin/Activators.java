@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
-import io.mortise.kernel.plugin.PluginActivator.Parting;
+import io.mortise.kernel.plugin.PluginActivator.RemovalPolicy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -23,13 +23,13 @@ final class Activators {
     }
 
     /** Returns the dependents that prevent the plugin from being stopped. */
-    List<String> needsToRun(PluginDescriptor descriptor) {
-        return users(descriptor, parting -> parting != Parting.WAITS);
+    List<String> dependentsBlockingStop(PluginDescriptor descriptor) {
+        return users(descriptor, parting -> parting != RemovalPolicy.WAITS);
     }
 
     /** Returns the dependents that prevent even a forced uninstall. */
-    List<String> needsAlways(PluginDescriptor descriptor) {
-        return users(descriptor, parting -> parting == Parting.NEVER);
+    List<String> dependentsBlockingForcedUninstall(PluginDescriptor descriptor) {
+        return users(descriptor, parting -> parting == RemovalPolicy.NEVER);
     }
 
     /**
@@ -38,16 +38,16 @@ final class Activators {
      * @param runs whether the plugin is running; if not, only dependents that wait for it count
      */
     List<String> needs(PluginDescriptor descriptor, boolean runs) {
-        return users(descriptor, parting -> runs || parting == Parting.WAITS);
+        return users(descriptor, parting -> runs || parting == RemovalPolicy.WAITS);
     }
 
-    private List<String> users(PluginDescriptor descriptor, Predicate<Parting> which) {
+    private List<String> users(PluginDescriptor descriptor, Predicate<RemovalPolicy> which) {
         var users = new ArrayList<String>();
         for (PluginActivator<?> activator : activators.values()) {
             // If the bundle is missing, the services that the plugin provides are unknown.
             boolean provided =
                     descriptor.provides().isEmpty()
-                            ? activator.parting() == Parting.WAITS
+                            ? activator.parting() == RemovalPolicy.WAITS
                             : descriptor.provides().contains(activator.service().getName());
             if (provided && which.test(activator.parting())) {
                 users.addAll(activator.users(descriptor.id()));

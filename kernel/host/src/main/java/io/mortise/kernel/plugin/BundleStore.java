@@ -4,7 +4,7 @@ package io.mortise.kernel.plugin;
 
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.PluginEntry;
-import io.mortise.kernel.metadata.PluginEntry.Wanted;
+import io.mortise.kernel.metadata.PluginEntry.DesiredState;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
@@ -45,7 +45,7 @@ public final class BundleStore implements AutoCloseable {
     private final SystemExports exports;
     private final PluginCatalog catalog;
     private final BundleTrust trust;
-    private final BundleSpace space;
+    private final OsgiFramework space;
     private final AtomicLong uploads;
 
     /** The ids of the plugins that are present without having been installed. */
@@ -73,7 +73,7 @@ public final class BundleStore implements AutoCloseable {
         this.exports = exports;
         this.catalog = new PluginCatalog(metadata);
         this.trust = trust;
-        this.space = new BundleSpace(data, exports);
+        this.space = new OsgiFramework(data, exports);
         this.uploads = new AtomicLong(seed);
         data.createDirectories(DIRECTORY);
         dropLeftovers();
@@ -93,7 +93,7 @@ public final class BundleStore implements AutoCloseable {
      * not valid bundles are logged and skipped.
      */
     List<PluginUnit> units() throws IOException {
-        var wanted = new TreeMap<String, Judged>();
+        var wanted = new TreeMap<String, VerifiedBundle>();
         var absent = new ArrayList<PluginUnit>();
         if (shipped != null) {
             for (String name : shipped.list("")) {
@@ -120,13 +120,13 @@ public final class BundleStore implements AutoCloseable {
     }
 
     /** A bundle file with its contents and verified origin. */
-    record Judged(BundleFile file, BundleContents contents, Origin origin) {
+    record VerifiedBundle(BundleFile file, BundleContents contents, Origin origin) {
         /**
          * Reads the bundle's contents.
          *
          * @throws RefusedException if the file is not a plugin
          */
-        Judged(BundleFile file, Origin origin) {
+        VerifiedBundle(BundleFile file, Origin origin) {
             this(file, file.contents(), origin);
         }
     }
@@ -168,20 +168,20 @@ public final class BundleStore implements AutoCloseable {
     }
 
     /** Durably renames an uploaded bundle to its final name. The metadata is not changed yet. */
-    Kept keep(BundleFile received, PluginDescriptor descriptor, Origin origin) throws IOException {
+    StoredBundle keep(BundleFile received, PluginDescriptor descriptor, Origin origin) throws IOException {
         String hash = received.hash();
         String number = received.name().replaceAll("[^0-9]", "");
         String name = "%s/%s-%s.jar".formatted(DIRECTORY, stem(descriptor, hash), number);
         BundleFile kept = received.renamed(name);
         data.forceDirectory(DIRECTORY);
-        return new Kept(new Judged(kept, origin), descriptor, hash);
+        return new StoredBundle(new VerifiedBundle(kept, origin), descriptor, hash);
     }
 
     /** A bundle below data/plugins. */
-    record Kept(Judged bundle, PluginDescriptor descriptor, String hash) {}
+    record StoredBundle(VerifiedBundle bundle, PluginDescriptor descriptor, String hash) {}
 
     /** Installs a stored bundle in the OSGi framework. */
-    BundleUnit load(Kept kept) throws IOException {
+    BundleUnit load(StoredBundle kept) throws IOException {
         return space.install(kept.bundle());
     }
 
@@ -190,15 +190,15 @@ public final class BundleStore implements AutoCloseable {
      *
      * @throws RefusedException if the metadata change fails
      */
-    void adopt(Kept kept) {
-        boolean stopped = catalog.wanted(kept.descriptor().id()) == Wanted.STOPPED;
+    void adopt(StoredBundle kept) {
+        boolean stopped = catalog.wanted(kept.descriptor().id()) == DesiredState.STOPPED;
         catalog.put(
                 new PluginEntry(
                         kept.descriptor().id(),
                         kept.descriptor().kind().text(),
                         kept.descriptor().version(),
                         kept.hash(),
-                        stopped ? Wanted.STOPPED : Wanted.ACTIVE));
+                        stopped ? DesiredState.STOPPED : DesiredState.ACTIVE));
     }
 
     /**
@@ -206,7 +206,7 @@ public final class BundleStore implements AutoCloseable {
      *
      * @throws RefusedException if the metadata change fails
      */
-    void want(PluginDescriptor descriptor, Wanted wanted) {
+    void setDesiredState(PluginDescriptor descriptor, DesiredState wanted) {
         PluginEntry entry = catalog.entry(descriptor.id());
         catalog.put(
                 entry == null
@@ -214,7 +214,7 @@ public final class BundleStore implements AutoCloseable {
                         : entry.withWanted(wanted));
     }
 
-    Wanted wanted(String id) {
+    DesiredState wanted(String id) {
         return catalog.wanted(id);
     }
 
@@ -226,7 +226,7 @@ public final class BundleStore implements AutoCloseable {
     void forget(PluginDescriptor descriptor) {
         String id = descriptor.id();
         if (delivered.contains(id)) {
-            catalog.put(PluginEntry.shipped(id, descriptor.kind().text(), Wanted.REMOVED));
+            catalog.put(PluginEntry.shipped(id, descriptor.kind().text(), DesiredState.REMOVED));
         } else {
             catalog.remove(id);
         }
@@ -236,7 +236,7 @@ public final class BundleStore implements AutoCloseable {
      * Deletes unused bundles. Call it only directly after a committed change, because a node with
      * stale metadata would delete bundles that were installed since.
      */
-    void tidy() {
+    void deleteUnusedBundles() {
         try {
             List<String> names = bundles();
             var unused =
@@ -282,31 +282,31 @@ public final class BundleStore implements AutoCloseable {
         space.close();
     }
 
-    private void addShipped(String name, Map<String, Judged> wanted) {
+    private void addShipped(String name, Map<String, VerifiedBundle> wanted) {
         if (!name.endsWith(".jar") || shipped == null) {
             return;
         }
         var file = new BundleFile(shipped, shipped.root(), name);
         try {
-            var bundle = new Judged(file, Origin.SHIPPED);
+            var bundle = new VerifiedBundle(file, Origin.SHIPPED);
             wanted.put(bundle.contents().descriptor().id(), bundle);
         } catch (RefusedException refused) {
             LOG.error("{}", refused.refusal().message());
         }
     }
 
-    private static String fingerprint(Map<String, Judged> bundles) throws IOException {
+    private static String fingerprint(Map<String, VerifiedBundle> bundles) throws IOException {
         var all = new StringBuilder();
-        for (Judged bundle : bundles.values()) {
+        for (VerifiedBundle bundle : bundles.values()) {
             BundleFile file = bundle.file();
             all.append(file.location()).append(' ').append(file.identity()).append('\n');
         }
         return BundleFile.crc(all.toString());
     }
 
-    private void override(PluginEntry entry, Map<String, Judged> wanted, List<PluginUnit> absent)
+    private void override(PluginEntry entry, Map<String, VerifiedBundle> wanted, List<PluginUnit> absent)
             throws IOException {
-        if (entry.wanted() == Wanted.REMOVED) {
+        if (entry.wanted() == DesiredState.REMOVED) {
             wanted.remove(entry.id());
         } else if (!entry.hash().isEmpty()) {
             wanted.remove(entry.id());
@@ -319,7 +319,7 @@ public final class BundleStore implements AutoCloseable {
     }
 
     /** Adds the entry's bundle to {@code wanted} and returns null, or returns why it cannot. */
-    private @Nullable String find(PluginEntry entry, Map<String, Judged> wanted)
+    private @Nullable String find(PluginEntry entry, Map<String, VerifiedBundle> wanted)
             throws IOException {
         String fault = "data/plugins holds no bundle with the hash " + entry.hash();
         for (String name : bundles()) {
@@ -340,20 +340,20 @@ public final class BundleStore implements AutoCloseable {
     /**
      * Checks again that the signer of an unchanged bundle is trusted. Returns the error or null.
      */
-    private @Nullable String judge(PluginEntry entry, BundleFile file, Map<String, Judged> wanted)
+    private @Nullable String judge(PluginEntry entry, BundleFile file, Map<String, VerifiedBundle> wanted)
             throws IOException {
         try {
-            wanted.put(entry.id(), new Judged(file, origin(file)));
+            wanted.put(entry.id(), new VerifiedBundle(file, origin(file)));
             return null;
         } catch (RefusedException distrusted) {
             return distrusted.refusal().message();
         }
     }
 
-    private List<PluginUnit> installAll(Map<String, Judged> wanted) throws IOException {
+    private List<PluginUnit> installAll(Map<String, VerifiedBundle> wanted) throws IOException {
         var units = new ArrayList<PluginUnit>();
         var locations = new HashSet<String>();
-        for (Judged bundle : wanted.values()) {
+        for (VerifiedBundle bundle : wanted.values()) {
             locations.add(bundle.file().location());
             try {
                 units.add(space.install(bundle));

@@ -13,16 +13,16 @@ import java.util.List;
 
 /** A plugin that is loaded from an OSGi bundle. */
 final class BundleUnit implements PluginUnit {
-    private final BundleSpace space;
+    private final OsgiFramework space;
     private final Bundle bundle;
-    private final BundleStore.Judged judged;
+    private final BundleStore.VerifiedBundle judged;
     private final BundleContents contents;
     private final BundleInspection inspection;
 
     BundleUnit(
-            BundleSpace space,
+            OsgiFramework space,
             Bundle bundle,
-            BundleStore.Judged judged,
+            BundleStore.VerifiedBundle judged,
             BundleInspection inspection) {
         this.space = space;
         this.bundle = bundle;

@@ -26,7 +26,7 @@ public enum Capability {
      * Returns the capabilities granted implicitly to a bundle that predates capabilities, which is
      * recognized by its import of a version of the security package before 1.0.
      */
-    static Set<Capability> before(Attributes manifest) {
+    static Set<Capability> impliedByLegacyImport(Attributes manifest) {
         String header = manifest.getValue("Import-Package");
         for (ManifestHeader.Clause clause : ManifestHeader.parse(header == null ? "" : header)) {
             String range = clause.parameters().getOrDefault("version", "0");

@@ -54,7 +54,7 @@ final class DescriptorParser {
      */
     static PluginDescriptor parse(String file, byte[] json) {
         try {
-            var parser = new DescriptorParser(Json.object(json));
+            var parser = new DescriptorParser(StreamingJson.object(json));
             PluginDescriptor descriptor = parser.descriptor();
             if (parser.faults.isEmpty()) {
                 return descriptor;

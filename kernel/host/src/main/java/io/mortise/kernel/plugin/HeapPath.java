@@ -45,7 +45,7 @@ final class HeapPath {
             int end = steps.size();
             for (int i = begin; i < end; i++) {
                 if (dump.root(steps.get(i).object) != null) {
-                    return told(i);
+                    return formatPath(i);
                 }
             }
             if (end > MOST_OBJECTS) {
@@ -73,7 +73,7 @@ final class HeapPath {
         steps.add(new Step(object, next, by));
     }
 
-    private String told(int first) throws IOException {
+    private String formatPath(int first) throws IOException {
         Map<Long, Long> types = new HashMap<>();
         for (int i = first; i >= 0; i = steps.get(i).next) {
             types.put(steps.get(i).object, 0L);

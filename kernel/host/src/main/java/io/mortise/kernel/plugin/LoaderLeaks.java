@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
-import io.mortise.kernel.plugin.HeapLook.Holder;
+import io.mortise.kernel.plugin.HeapAnalyzer.Holder;
 import io.mortise.kernel.runtime.DisposableThreads;
 
 import org.jspecify.annotations.Nullable;
@@ -93,7 +93,7 @@ final class LoaderLeaks {
         var findings = new ArrayList<String>();
         try {
             List<Holder> holders =
-                    HeapLook.holders(unclear.stream().map(it -> it.loader).toList(), dump);
+                    HeapAnalyzer.holders(unclear.stream().map(it -> it.loader).toList(), dump);
             for (int i = 0; i < holders.size(); i++) {
                 Suspect suspect = unclear.get(i);
                 String path = holders.get(i).path();

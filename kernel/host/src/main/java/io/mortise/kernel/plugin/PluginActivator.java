@@ -26,12 +26,12 @@ public interface PluginActivator<P> {
     }
 
     /** Returns how these dependents behave without the plugin. */
-    default Parting parting() {
-        return Parting.BY_FORCE;
+    default RemovalPolicy parting() {
+        return RemovalPolicy.BY_FORCE;
     }
 
     /** How dependents behave without their plugin, which determines whether it may be removed. */
-    enum Parting {
+    enum RemovalPolicy {
         /** Dependents wait. A stop is allowed, but an uninstall must be forced. */
         WAITS,
         /**

@@ -8,7 +8,7 @@ import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.PluginPut;
 import io.mortise.kernel.metadata.MetadataRecord.PluginRemoved;
 import io.mortise.kernel.metadata.PluginEntry;
-import io.mortise.kernel.metadata.PluginEntry.Wanted;
+import io.mortise.kernel.metadata.PluginEntry.DesiredState;
 import io.mortise.spi.RefusedException;
 
 import org.jspecify.annotations.Nullable;
@@ -35,9 +35,9 @@ final class PluginCatalog {
         return metadata.image().plugins().find(id);
     }
 
-    Wanted wanted(String id) {
+    DesiredState wanted(String id) {
         PluginEntry entry = entry(id);
-        return entry == null ? Wanted.ACTIVE : entry.wanted();
+        return entry == null ? DesiredState.ACTIVE : entry.wanted();
     }
 
     /**

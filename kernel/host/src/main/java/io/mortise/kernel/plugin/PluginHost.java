@@ -4,8 +4,8 @@ package io.mortise.kernel.plugin;
 
 import io.mortise.kernel.config.NearestName;
 import io.mortise.kernel.config.PluginSection;
-import io.mortise.kernel.metadata.PluginEntry.Wanted;
-import io.mortise.kernel.plugin.BundleStore.Kept;
+import io.mortise.kernel.metadata.PluginEntry.DesiredState;
+import io.mortise.kernel.plugin.BundleStore.StoredBundle;
 import io.mortise.kernel.plugin.PluginDescriptor.Upgrade;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -101,7 +101,7 @@ public final class PluginHost implements AutoCloseable {
         PluginDescriptor descriptor = unit.descriptor();
         boolean unused =
                 descriptor.optional() && settings.apply(descriptor.id()).settings().isEmpty();
-        boolean stopped = unused || store.wanted(descriptor.id()) == Wanted.STOPPED;
+        boolean stopped = unused || store.wanted(descriptor.id()) == DesiredState.STOPPED;
         PluginSlot slot =
                 new PluginSlot(this, unit, stopped ? PluginState.STOPPED : PluginState.INSTALLED);
         if (unused) {
@@ -119,7 +119,7 @@ public final class PluginHost implements AutoCloseable {
         for (PluginSlot slot : slots.values()) {
             if (kinds.contains(slot.descriptor().kind())
                     && slot.status().state() != PluginState.STOPPED
-                    && wanted(slot) == Wanted.ACTIVE) {
+                    && wanted(slot) == DesiredState.ACTIVE) {
                 starting.add(slot);
             }
         }
@@ -204,15 +204,15 @@ public final class PluginHost implements AutoCloseable {
                     Reason.RESOURCE_EXISTS,
                     "plugin '" + id + "' is installed already: use upgrade, or uninstall it first");
         }
-        Kept kept = store.keep(received, descriptor, origin);
+        StoredBundle kept = store.keep(received, descriptor, origin);
         BundleUnit unit = store.load(kept);
         try {
             store.adopt(kept);
         } catch (RefusedException refused) {
             unit.uninstall();
-            throw unkept("plugin '" + id + "' is not installed", refused);
+            throw notCommitted("plugin '" + id + "' is not installed", refused);
         }
-        store.tidy();
+        store.deleteUnusedBundles();
         var slot = new PluginSlot(this, unit, PluginState.INSTALLED);
         slots.put(id, slot);
         slot.start();
@@ -237,7 +237,7 @@ public final class PluginHost implements AutoCloseable {
             store.discard(received);
             throw unknown(next.id(), "use install");
         }
-        Kept kept = store.keep(received, next, origin);
+        StoredBundle kept = store.keep(received, next, origin);
         boolean later =
                 next.upgrade() == Upgrade.RESTART || slot.descriptor().upgrade() == Upgrade.RESTART;
         if (!later) {
@@ -247,9 +247,9 @@ public final class PluginHost implements AutoCloseable {
             store.adopt(kept);
         } catch (RefusedException refused) {
             String what = later ? " is not installed" : " serves until the broker stops";
-            throw unkept(next.title() + what, refused);
+            throw notCommitted(next.title() + what, refused);
         }
-        store.tidy();
+        store.deleteUnusedBundles();
         if (later) {
             slot.note("version " + next.version() + " takes effect at restart");
         }
@@ -257,7 +257,7 @@ public final class PluginHost implements AutoCloseable {
     }
 
     /** Builds the refusal for a change that was not committed, and that a restart may undo. */
-    private static RefusedException unkept(String what, RefusedException refused) {
+    private static RefusedException notCommitted(String what, RefusedException refused) {
         return new RefusedException(
                 refused.refusal().reason(),
                 what
@@ -270,7 +270,7 @@ public final class PluginHost implements AutoCloseable {
     public PluginStatus start(String id) {
         PluginSlot slot = slot(id);
         slot.start();
-        want(slot, Wanted.ACTIVE, " runs until the broker stops");
+        want(slot, DesiredState.ACTIVE, " runs until the broker stops");
         return slot.status();
     }
 
@@ -278,15 +278,15 @@ public final class PluginHost implements AutoCloseable {
     public PluginStatus stop(String id) {
         PluginSlot slot = slot(id);
         slot.stop();
-        want(slot, Wanted.STOPPED, " is stopped until the broker starts again");
+        want(slot, DesiredState.STOPPED, " is stopped until the broker starts again");
         return slot.status();
     }
 
-    private void want(PluginSlot slot, Wanted wanted, String unless) {
+    private void want(PluginSlot slot, DesiredState wanted, String unless) {
         try {
-            store.want(slot.descriptor(), wanted);
+            store.setDesiredState(slot.descriptor(), wanted);
         } catch (RefusedException refused) {
-            throw unkept(slot.descriptor().title() + unless, refused);
+            throw notCommitted(slot.descriptor().title() + unless, refused);
         }
     }
 
@@ -302,7 +302,7 @@ public final class PluginHost implements AutoCloseable {
             PluginSlot slot = slot(id);
             slot.uninstall(forced, () -> forget(slot.descriptor()));
             slots.remove(id);
-            store.tidy();
+            store.deleteUnusedBundles();
             return slot.status();
         } finally {
             changing.unlock();
@@ -318,7 +318,7 @@ public final class PluginHost implements AutoCloseable {
         try {
             store.forget(descriptor);
         } catch (RefusedException refused) {
-            throw unkept(descriptor.title() + " is stopped, but not uninstalled", refused);
+            throw notCommitted(descriptor.title() + " is stopped, but not uninstalled", refused);
         }
     }
 
@@ -429,7 +429,7 @@ public final class PluginHost implements AutoCloseable {
         PluginDescriptor descriptor = unit.descriptor();
         return PluginRun.start(
                 unit,
-                SettingsCheck.check(descriptor, settings.apply(descriptor.id())),
+                PluginSettingsValidator.check(descriptor, settings.apply(descriptor.id())),
                 activators.byService(),
                 limits.call(descriptor.kind()));
     }
@@ -473,7 +473,7 @@ public final class PluginHost implements AutoCloseable {
         }
     }
 
-    private Wanted wanted(PluginSlot slot) {
+    private DesiredState wanted(PluginSlot slot) {
         return store.wanted(slot.descriptor().id());
     }
 

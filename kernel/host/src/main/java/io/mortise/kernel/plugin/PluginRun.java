@@ -70,7 +70,7 @@ final class PluginRun {
             return run;
         } catch (Throwable failed) {
             run.givenUp = true;
-            RefusedException told = told(unit.descriptor(), failed, callNanos);
+            RefusedException told = toRefusal(unit.descriptor(), failed, callNanos);
             run.stop(0);
             throw told;
         }
@@ -202,7 +202,7 @@ final class PluginRun {
         }
     }
 
-    private static RefusedException told(
+    private static RefusedException toRefusal(
             PluginDescriptor descriptor, Throwable failed, long callNanos) {
         return switch (failed) {
             case RefusedException refused ->

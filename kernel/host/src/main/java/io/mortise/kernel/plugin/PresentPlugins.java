@@ -67,7 +67,7 @@ public final class PresentPlugins {
                         (id, section) -> {
                             PluginDescriptor descriptor = byId.get(id);
                             if (descriptor != null) {
-                                SettingsCheck.check(descriptor, section);
+                                PluginSettingsValidator.check(descriptor, section);
                             }
                         });
         return notes;

@@ -40,7 +40,7 @@ record SettingSchema(String key, Map<?, ?> fields, List<String> faults) {
             faults.add(
                     "gives the setting '%s' the type '%s'; it must be one of string, integer, boolean"
                             .formatted(key, type));
-        } else if (defaultValue != null && !SettingsCheck.fits(type, defaultValue)) {
+        } else if (defaultValue != null && !PluginSettingsValidator.fits(type, defaultValue)) {
             faults.add(
                     "gives the setting '%s' the default '%s', which is not a valid %s"
                             .formatted(key, defaultValue, type));

@@ -46,7 +46,7 @@ public final class BatchFilter {
      * @param deleteRetentionMillis how long a tombstone or marker is kept after compaction first
      *     finds it removable
      */
-    public record Terms(
+    public record Parameters(
             KeyOffsets keys,
             LastBatches producers,
             long end,
@@ -54,9 +54,9 @@ public final class BatchFilter {
             long nowMillis,
             long deleteRetentionMillis) {}
 
-    private final Terms terms;
-    private final TransactionTrail trail;
-    private final OpenedBatch opened;
+    private final Parameters terms;
+    private final TransactionTracker trail;
+    private final BatchRecordReader opened;
     private final BatchRewriter rewriter = new BatchRewriter();
     private final BitSet kept = new BitSet();
     private ByteBuffer rewritten = ByteBuffer.allocate(0);
@@ -72,13 +72,13 @@ public final class BatchFilter {
      * @param trail a transaction tracker that starts at the first offset of the pass
      */
     public BatchFilter(
-            Terms terms,
-            TransactionTrail trail,
+            Parameters terms,
+            TransactionTracker trail,
             ByteBufAllocator allocator,
             int maxDecompressedBytes) {
         this.terms = terms;
         this.trail = trail;
-        this.opened = new OpenedBatch(allocator, maxDecompressedBytes);
+        this.opened = new BatchRecordReader(allocator, maxDecompressedBytes);
     }
 
     /** Returns the replacement for the last batch whose outcome was {@link Outcome#CHANGED}. */
@@ -100,9 +100,9 @@ public final class BatchFilter {
     }
 
     /** Filters the batch at {@code index}. Batches must be passed in log order. */
-    public Outcome judge(ByteBuf batch, int index) {
+    public Outcome filter(ByteBuf batch, int index) {
         boolean control = BatchFormat.control(batch, index);
-        boolean mayGo = trail.passes(batch, index);
+        boolean mayGo = trail.advanceAndCheckDiscardable(batch, index);
         long end = BatchFormat.nextOffset(batch, index);
         emptyTransaction = control && mayGo && end <= terms.markersBelow();
         long horizon = BatchFormat.deleteHorizon(batch, index);
@@ -186,7 +186,7 @@ public final class BatchFilter {
     }
 
     private void rewrite(ByteBuf batch, int index, RecordCursor cursor, long horizon) {
-        opened.again(batch, index);
+        opened.rewind(batch, index);
         rewriter.begin(batch, index, horizon);
         for (int i = 0; cursor.next(); i++) {
             if (kept.get(i)) {

@@ -19,11 +19,11 @@ import java.util.Arrays;
 public final class KeyOffsets {
     private static final int LONGS = 3;
     private static final int SLOT_BYTES = LONGS * Long.BYTES;
-    private static final int FEWEST_SLOTS = 1 << 10;
+    private static final int MIN_SLOTS = 1 << 10;
     private static final int DIGEST_BYTES = 32;
     private static final int LOAD_PERCENT = 75;
 
-    private final int mostSlots;
+    private final int maxSlots;
     private final MessageDigest digest;
     private final byte[] hashed = new byte[DIGEST_BYTES];
     private final ByteBuffer hash = ByteBuffer.wrap(hashed);
@@ -33,7 +33,7 @@ public final class KeyOffsets {
      */
     private long[] table;
 
-    private int slots = FEWEST_SLOTS;
+    private int slots = MIN_SLOTS;
     private int size;
     private long latestOffset = -1;
 
@@ -44,9 +44,9 @@ public final class KeyOffsets {
      *     during a resize
      */
     public KeyOffsets(long maxBytes) {
-        long most = Math.max(FEWEST_SLOTS, Math.min(1 << 26, maxBytes * 2 / 3 / SLOT_BYTES));
-        this.mostSlots = (int) Long.highestOneBit(most);
-        this.table = new long[FEWEST_SLOTS * LONGS];
+        long most = Math.max(MIN_SLOTS, Math.min(1 << 26, maxBytes * 2 / 3 / SLOT_BYTES));
+        this.maxSlots = (int) Long.highestOneBit(most);
+        this.table = new long[MIN_SLOTS * LONGS];
         try {
             digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -57,7 +57,7 @@ public final class KeyOffsets {
 
     /** Returns true if adding another key would exceed the memory limit. */
     public boolean full() {
-        return slots >= mostSlots && size >= threshold(slots);
+        return slots >= maxSlots && size >= threshold(slots);
     }
 
     private static int threshold(int slots) {
@@ -75,7 +75,7 @@ public final class KeyOffsets {
     }
 
     /** Records that all offsets up to and including {@code offset} have been scanned. */
-    public void reached(long offset) {
+    public void markScanned(long offset) {
         latestOffset = Math.max(latestOffset, offset);
     }
 

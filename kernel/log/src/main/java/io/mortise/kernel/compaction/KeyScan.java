@@ -11,9 +11,9 @@ import io.netty.buffer.ByteBufAllocator;
 /** The first pass of a compaction, which collects the keys appended since the last compaction. */
 public final class KeyScan {
     private final KeyOffsets keys;
-    private final TransactionTrail trail;
+    private final TransactionTracker trail;
     private final long from;
-    private final OpenedBatch opened;
+    private final BatchRecordReader opened;
     private boolean progressed;
 
     /**
@@ -25,14 +25,14 @@ public final class KeyScan {
      */
     public KeyScan(
             KeyOffsets keys,
-            TransactionTrail trail,
+            TransactionTracker trail,
             long from,
             ByteBufAllocator allocator,
             int maxDecompressedBytes) {
         this.keys = keys;
         this.trail = trail;
         this.from = from;
-        this.opened = new OpenedBatch(allocator, maxDecompressedBytes);
+        this.opened = new BatchRecordReader(allocator, maxDecompressedBytes);
     }
 
     /**
@@ -41,11 +41,11 @@ public final class KeyScan {
      * @return false if its keys did not all fit, in which case the scan ends before this batch
      */
     public boolean add(ByteBuf batch, int index) {
-        boolean nothing = trail.passes(batch, index) || BatchFormat.control(batch, index);
+        boolean nothing = trail.advanceAndCheckDiscardable(batch, index) || BatchFormat.control(batch, index);
         if (!nothing && !keysOf(batch, index)) {
             return false;
         }
-        keys.reached(BatchFormat.nextOffset(batch, index) - 1);
+        keys.markScanned(BatchFormat.nextOffset(batch, index) - 1);
         progressed = true;
         return true;
     }

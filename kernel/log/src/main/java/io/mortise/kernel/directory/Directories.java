@@ -32,18 +32,18 @@ import java.util.stream.Stream;
  */
 public final class Directories implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Directories.class);
-    private static final int LONGEST_DELAY = 100;
+    private static final int MAX_BACKOFF_FACTOR = 100;
 
     /**
      * Callbacks of the component that stores logs in the directories. They run on the scheduler,
      * one at a time per directory.
      */
-    public interface Keeper {
+    public interface Listener {
         /** Opens the storage engines that should run in the directory and are not open yet. */
-        void bringUp(LogDirectory directory) throws IOException;
+        void openEngines(LogDirectory directory) throws IOException;
 
         /** Called when the directory has returned to service. */
-        void back(LogDirectory directory);
+        void onOnline(LogDirectory directory);
 
         /** Returns the number of partitions stored in the directory. */
         int partitions(LogDirectory directory);
@@ -54,7 +54,7 @@ public final class Directories implements AutoCloseable {
     private final @Nullable DirectoryMounts mounts;
     private final List<Registration> gauges = new ArrayList<>();
     private @Nullable Scheduler scheduler;
-    private @Nullable Keeper keeper;
+    private @Nullable Listener keeper;
     private long delayNanos;
     private volatile boolean closed;
 
@@ -68,7 +68,7 @@ public final class Directories implements AutoCloseable {
     }
 
     /** Returns an instance with a single directory, which is never probed. */
-    public static Directories alone() {
+    public static Directories single() {
         return new Directories(List.of(LogDirectory.primary("data", null)), null, null);
     }
 
@@ -95,7 +95,7 @@ public final class Directories implements AutoCloseable {
         var opened = new Directories(all, known, mounts);
         try {
             for (LogDirectory other : others) {
-                opened.meet(other);
+                opened.mountOrTakeOffline(other);
             }
             return opened;
         } catch (RuntimeException refused) {
@@ -104,7 +104,7 @@ public final class Directories implements AutoCloseable {
         }
     }
 
-    private void meet(LogDirectory directory) {
+    private void mountOrTakeOffline(LogDirectory directory) {
         try {
             mounts().mount(directory);
         } catch (RefusedException refused) {
@@ -135,7 +135,7 @@ public final class Directories implements AutoCloseable {
      * @param firstDelayNanos the delay before the first retry of a failed directory; it doubles
      *     with each failure, up to 100 times this value
      */
-    public void start(Scheduler on, Keeper forWhom, long firstDelayNanos, Metrics metrics) {
+    public void start(Scheduler on, Listener forWhom, long firstDelayNanos, Metrics metrics) {
         scheduler = on;
         keeper = forWhom;
         delayNanos = firstDelayNanos;
@@ -155,8 +155,8 @@ public final class Directories implements AutoCloseable {
                             "directory",
                             directory.name()));
             if (directory.offline() != null) {
-                directory.looking.set(true);
-                later(directory);
+                directory.probing.set(true);
+                scheduleProbe(directory);
             }
         }
     }
@@ -209,7 +209,7 @@ public final class Directories implements AutoCloseable {
     }
 
     /** Returns the reason why the directory with the given id cannot be read or written. */
-    public Refusal absence(String id) {
+    public Refusal unavailableReason(String id) {
         LogDirectory met = find(id);
         if (met != null) {
             Refusal offline = met.offline();
@@ -242,13 +242,13 @@ public final class Directories implements AutoCloseable {
     public void suspect(LogDirectory directory) {
         Scheduler on = scheduler;
         boolean canLook = directory.files() != null || directory.source() != null;
-        if (on != null && canLook && !closed && directory.looking.compareAndSet(false, true)) {
-            on.execute(() -> look(directory));
+        if (on != null && canLook && !closed && directory.probing.compareAndSet(false, true)) {
+            on.execute(() -> probe(directory));
         }
     }
 
-    private void look(LogDirectory directory) {
-        Keeper forWhom = Objects.requireNonNull(keeper);
+    private void probe(LogDirectory directory) {
+        Listener forWhom = Objects.requireNonNull(keeper);
         if (closed) {
             return;
         }
@@ -257,32 +257,32 @@ public final class Directories implements AutoCloseable {
                 mounts().mount(directory);
             }
             mounts().probe(directory);
-            forWhom.bringUp(directory);
+            forWhom.openEngines(directory);
         } catch (IOException | RuntimeException failed) {
             outOfService(directory, failed);
-            later(directory);
+            scheduleProbe(directory);
             return;
         }
         directory.failures = 0;
         boolean wasOffline = directory.offline() != null;
         directory.offline(null);
-        directory.looking.set(false);
+        directory.probing.set(false);
         if (wasOffline) {
             LOG.info(
                     "The log directory {} is back in service, with its {} partitions",
                     directory,
                     forWhom.partitions(directory));
-            forWhom.back(directory);
+            forWhom.onOnline(directory);
         }
     }
 
-    private void later(LogDirectory directory) {
-        long factor = Math.min(LONGEST_DELAY, 1L << Math.min(directory.failures++, 30));
-        Objects.requireNonNull(scheduler).schedule(() -> look(directory), delayNanos * factor);
+    private void scheduleProbe(LogDirectory directory) {
+        long factor = Math.min(MAX_BACKOFF_FACTOR, 1L << Math.min(directory.failures++, 30));
+        Objects.requireNonNull(scheduler).schedule(() -> probe(directory), delayNanos * factor);
     }
 
     private void outOfService(LogDirectory directory, Exception cause) {
-        String said = said(cause);
+        String said = describe(cause);
         var why =
                 new Refusal(
                         Reason.STORAGE_UNAVAILABLE,
@@ -290,7 +290,7 @@ public final class Directories implements AutoCloseable {
         Refusal before = directory.offline();
         directory.offline(why);
         if (before == null) {
-            Keeper forWhom = keeper;
+            Listener forWhom = keeper;
             LOG.error(
                     "The log directory {} is out of service{}; it returns to service automatically"
                             + " once it works again. Cause: {}",
@@ -305,7 +305,7 @@ public final class Directories implements AutoCloseable {
         }
     }
 
-    private static String said(Exception cause) {
+    private static String describe(Exception cause) {
         if (cause instanceof RefusedException refused) {
             return refused.refusal().message();
         }

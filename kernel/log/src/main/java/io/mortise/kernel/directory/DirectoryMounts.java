@@ -72,13 +72,13 @@ final class DirectoryMounts {
     void mount(LogDirectory directory) throws IOException {
         mounting.lock();
         try {
-            mountAlone(directory);
+            mountLocked(directory);
         } finally {
             mounting.unlock();
         }
     }
 
-    private void mountAlone(LogDirectory directory) throws IOException {
+    private void mountLocked(LogDirectory directory) throws IOException {
         if (closed) {
             throw new IOException("the broker is stopping");
         }
@@ -91,9 +91,9 @@ final class DirectoryMounts {
         }
         Registration lock = lock(files, name);
         try {
-            id = id == null ? marked(files, name) : id;
-            refuseTwice(directory, id);
-            known.note(id, name);
+            id = id == null ? readOrCreateId(files, name) : id;
+            rejectDuplicateId(directory, id);
+            known.record(id, name);
         } catch (IOException | RuntimeException failed) {
             lock.close();
             throw failed;
@@ -105,7 +105,7 @@ final class DirectoryMounts {
      * Returns the id of a locked directory, creating one if needed. The id is read again because
      * the previous holder of the lock may have created it.
      */
-    private String marked(FileLayer files, String name) throws IOException {
+    private String readOrCreateId(FileLayer files, String name) throws IOException {
         String id = identity.read(files, name);
         return id == null ? identity.create(files, random) : id;
     }
@@ -130,7 +130,7 @@ final class DirectoryMounts {
         }
     }
 
-    private void refuseTwice(LogDirectory directory, String id) {
+    private void rejectDuplicateId(LogDirectory directory, String id) {
         for (LogDirectory other : all) {
             if (other != directory && id.equals(other.id())) {
                 throw new RefusedException(

@@ -21,7 +21,7 @@ import java.util.Map;
  * MPDS}. Its body is a 4-byte count followed by the id and path of each directory, each as a 2-byte
  * length and UTF-8 text.
  *
- * <p>Thread-safe. Only {@link #note} blocks, because the health route reads this class.
+ * <p>Thread-safe. Only {@link #record} blocks, because the health route reads this class.
  */
 final class KnownDirectories {
     private static final int MAGIC = 0x4D504453;
@@ -81,7 +81,7 @@ final class KnownDirectories {
     }
 
     /** Records the path of a directory. The change is durable when this method returns. */
-    synchronized void note(String id, String path) throws IOException {
+    synchronized void record(String id, String path) throws IOException {
         if (path.equals(pathsById.get(id))) {
             return;
         }

@@ -42,7 +42,7 @@ public final class LogDirectory {
     private volatile @Nullable Refusal offline;
 
     // Probe state, owned by Directories. At most one probe per directory runs at a time.
-    final AtomicBoolean looking = new AtomicBoolean();
+    final AtomicBoolean probing = new AtomicBoolean();
     int failures;
 
     private LogDirectory(int number, String name, String path, @Nullable Source source) {

@@ -83,7 +83,7 @@ public final class LogHost implements AutoCloseable {
     private final PartitionContext context;
     private final Map<LogId, PartitionLog> logs = new ConcurrentHashMap<>();
     private final LeadershipListener leadership;
-    private final EngineFinder finder = new Found();
+    private final EngineFinder finder = new HostEngineFinder();
     private final HostedEngines engines;
     private final Placements placements;
 
@@ -104,7 +104,7 @@ public final class LogHost implements AutoCloseable {
             Metrics metrics,
             Consumer<EngineWriter> threads,
             LeadershipListener leadership) {
-        this(options, clock, scheduler, files, Directories.alone(), metrics, threads, leadership);
+        this(options, clock, scheduler, files, Directories.single(), metrics, threads, leadership);
     }
 
     /**
@@ -166,13 +166,13 @@ public final class LogHost implements AutoCloseable {
         this.placements = new Placements(context, engines);
         this.doomed = new LogDeletions(context, engines, placements);
         this.checks = new EngineChecks(context, engines);
-        this.kept = new LogsByDirectory(context, logs.values(), engines, doomed, this::came);
+        this.kept = new LogsByDirectory(context, logs.values(), engines, doomed, this::onEngineOpened);
         this.compactor = new Compactor(context, logs.values());
         var replay = new ReplayBound(logs.values(), options);
         this.maintenance =
                 List.of(
-                        scheduler.repeat(this::giveUpIdle, Math.max(1, options.idleNanos() / 2)),
-                        scheduler.repeat(replay::keep, Math.max(1, options.idleNanos() / 3)),
+                        scheduler.repeat(this::evictIdleChunks, Math.max(1, options.idleNanos() / 2)),
+                        scheduler.repeat(replay::enforce, Math.max(1, options.idleNanos() / 3)),
                         scheduler.repeat(this::retain, options.retentionNanos()),
                         scheduler.repeat(compactor::run, options.compactionNanos()));
         directories.start(scheduler, kept, options.reopenDelayNanos(), metrics);
@@ -200,11 +200,11 @@ public final class LogHost implements AutoCloseable {
      */
     public Registration register(StorageEngineProvider provider, StorageContexts contexts)
             throws IOException {
-        HostedEngine primary = engines.offer(provider, contexts);
+        HostedEngine primary = engines.register(provider, contexts);
         if (primary.onDisk()) {
-            context.directories().all().forEach(this::bringUpWhatIsThere);
+            context.directories().all().forEach(this::openEnginesIfMounted);
         }
-        came(primary);
+        onEngineOpened(primary);
         var once = new AtomicBoolean();
         return () -> {
             if (once.compareAndSet(false, true)) {
@@ -220,13 +220,13 @@ public final class LogHost implements AutoCloseable {
         }
     }
 
-    private void bringUpWhatIsThere(LogDirectory directory) {
+    private void openEnginesIfMounted(LogDirectory directory) {
         if (directory.isPrimary() || directory.id() == null) {
             // The engine is opened in an unmounted directory once a probe mounts it.
             return;
         }
         try {
-            engines.bringUp(directory).forEach(this::came);
+            engines.openIn(directory).forEach(this::onEngineOpened);
         } catch (IOException | RuntimeException e) {
             LOG.error("Cannot open a storage engine in log directory {}; retrying", directory, e);
             context.directories().suspect(directory);
@@ -236,7 +236,7 @@ public final class LogHost implements AutoCloseable {
     /**
      * Runs the deferred deletions of a new engine instance and opens the partitions that use it.
      */
-    private void came(HostedEngine hosted) {
+    private void onEngineOpened(HostedEngine hosted) {
         doomed.delete(hosted);
         logs.values().stream()
                 .filter(log -> log.control().generations().mayUse(hosted.name()))
@@ -247,7 +247,7 @@ public final class LogHost implements AutoCloseable {
         List<HostedEngine> leaving = engines.withdraw(engine);
         Refusal why = HostedEngines.absent(engine);
         await(logsOf(engine).stream().map(log -> log.control().close(why)).toList());
-        leaving.forEach(HostedEngines::leave);
+        leaving.forEach(HostedEngines::closeInstance);
     }
 
     /** Returns the directories that store logs, with the data directory first. */
@@ -293,7 +293,7 @@ public final class LogHost implements AutoCloseable {
      */
     public boolean isFull(LogDirectory directory) {
         return directory.offline() == null
-                && engines.over(directory).stream()
+                && engines.inDirectory(directory).stream()
                         .anyMatch(
                                 engine ->
                                         engine.writer().disk().isFull()
@@ -459,10 +459,10 @@ public final class LogHost implements AutoCloseable {
         if (present != null) {
             return CompletableFuture.completedFuture(present);
         }
-        return aside(() -> openNow(log));
+        return runAsync(() -> openNow(log));
     }
 
-    private <T extends @Nullable Object> CompletableFuture<T> aside(Supplier<T> work) {
+    private <T extends @Nullable Object> CompletableFuture<T> runAsync(Supplier<T> work) {
         return CompletableFuture.completedFuture(null)
                 .thenApplyAsync(_ -> work.get(), context.scheduler()::execute);
     }
@@ -473,7 +473,7 @@ public final class LogHost implements AutoCloseable {
     }
 
     /** Provides the engine lookups and deletions that {@code Generations} needs. */
-    private final class Found implements EngineFinder {
+    private final class HostEngineFinder implements EngineFinder {
         @Override
         public HostedEngine find(LogLocation location, List<Generation> of, String name)
                 throws IOException {
@@ -484,7 +484,7 @@ public final class LogHost implements AutoCloseable {
             String at = location.place(placements, of, primary);
             HostedEngine hosted = engines.find(name, at);
             if (hosted == null) {
-                throw context.directories().absence(at).asException();
+                throw context.directories().unavailableReason(at).asException();
             }
             return hosted;
         }
@@ -506,7 +506,7 @@ public final class LogHost implements AutoCloseable {
         if (log == null) {
             return CompletableFuture.completedFuture(null);
         }
-        return aside(
+        return runAsync(
                 () -> {
                     log.control().configure();
                     return null;
@@ -565,19 +565,19 @@ public final class LogHost implements AutoCloseable {
      * suspended because a record could leave its log before that log is copied, and would then be
      * missing where a restored broker looks for it.
      */
-    public Registration holdStill() {
+    public Registration freezeForBackup() {
         Registration compaction = compactor.hold();
         List<Registration> staying =
-                logs.values().stream().map(log -> log.trimming().holds().stay()).toList();
+                logs.values().stream().map(log -> log.trimming().holds().suspendRescues()).toList();
         return () -> {
             staying.forEach(Registration::close);
             compaction.close();
         };
     }
 
-    private void giveUpIdle() {
+    private void evictIdleChunks() {
         long idle = context.options().idleNanos();
-        context.memory().giveUpIdle(context.clock().nanoTime() - idle);
+        context.memory().evictIdle(context.clock().nanoTime() - idle);
     }
 
     private void retain() {

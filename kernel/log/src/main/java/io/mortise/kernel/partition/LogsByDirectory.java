@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * Maps directories to their partitions, and reopens engines and partitions when a directory returns
  * to service. Thread-safe.
  */
-final class LogsByDirectory implements Directories.Keeper {
+final class LogsByDirectory implements Directories.Listener {
     private final PartitionContext context;
     private final Collection<PartitionLog> logs;
     private final HostedEngines engines;
@@ -53,14 +53,14 @@ final class LogsByDirectory implements Directories.Keeper {
     }
 
     @Override
-    public void bringUp(LogDirectory directory) throws IOException {
-        engines.bringUp(directory).forEach(came);
+    public void openEngines(LogDirectory directory) throws IOException {
+        engines.openIn(directory).forEach(came);
     }
 
     @Override
-    public void back(LogDirectory directory) {
-        engines.over(directory).forEach(doomed::delete);
-        engines.over(directory).forEach(it -> it.writer().disk().forgetFailure());
+    public void onOnline(LogDirectory directory) {
+        engines.inDirectory(directory).forEach(doomed::delete);
+        engines.inDirectory(directory).forEach(it -> it.writer().disk().forgetFailure());
         for (PartitionLog log : logs) {
             if (Objects.equals(log.directoryId(), directory.id())) {
                 context.scheduler().execute(log.control()::retry);
@@ -95,7 +95,7 @@ final class LogsByDirectory implements Directories.Keeper {
         homeless.forEach(
                 (id, count) ->
                         all.add(
-                                context.directories().absence(id).message()
+                                context.directories().unavailableReason(id).message()
                                         + " ("
                                         + count
                                         + " partitions)"));

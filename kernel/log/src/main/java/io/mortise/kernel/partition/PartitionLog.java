@@ -401,7 +401,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         }
         context.metrics().trimmedOffsets.add(Math.max(0, offset - logStartOffset()));
         state.startAdvanced(offset);
-        holds.passed(offset);
+        holds.onStartAdvanced(offset);
     }
 
     @Override

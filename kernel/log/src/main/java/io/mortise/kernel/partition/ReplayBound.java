@@ -39,7 +39,7 @@ final class ReplayBound {
     }
 
     /** Snapshots the logs with the most bytes to replay until the total is within the limit. */
-    void keep() {
+    void enforce() {
         long excess = logs.stream().mapToLong(ReplayBound::bytes).sum() - boundBytes;
         if (excess <= 0) {
             return;

@@ -87,7 +87,7 @@ final class BatchFilterTest {
         var scan =
                 new KeyScan(
                         keys,
-                        new TransactionTrail(aborted),
+                        new TransactionTracker(aborted),
                         dirtyFrom,
                         UnpooledByteBufAllocator.DEFAULT,
                         BOUND);
@@ -96,17 +96,17 @@ final class BatchFilterTest {
                 assertThat(scan.add(batch, 0)).isTrue();
             }
         }
-        keys.reached(end - 1);
-        var terms = new BatchFilter.Terms(keys, producers, end, markersBelow, now, RETENTION);
+        keys.markScanned(end - 1);
+        var terms = new BatchFilter.Parameters(keys, producers, end, markersBelow, now, RETENTION);
         var filter =
                 new BatchFilter(
                         terms,
-                        new TransactionTrail(aborted),
+                        new TransactionTracker(aborted),
                         UnpooledByteBufAllocator.DEFAULT,
                         BOUND);
         List<ByteBuf> kept = new ArrayList<>();
         for (ByteBuf batch : log) {
-            switch (filter.judge(batch, 0)) {
+            switch (filter.filter(batch, 0)) {
                 case SAME -> kept.add(batch);
                 case CHANGED -> kept.add(Unpooled.wrappedBuffer(filter.rewritten()));
                 case GONE -> {}
@@ -344,13 +344,13 @@ final class BatchFilterTest {
         log.set(0, Unpooled.wrappedBuffer(bytes));
         ByteBuf before = log.getFirst();
         var keys = new KeyOffsets(BOUND);
-        var terms = new BatchFilter.Terms(keys, producers, 10, 10, now, RETENTION);
+        var terms = new BatchFilter.Parameters(keys, producers, 10, 10, now, RETENTION);
         var filter =
                 new BatchFilter(
                         terms,
-                        new TransactionTrail(List.of()),
+                        new TransactionTracker(List.of()),
                         UnpooledByteBufAllocator.DEFAULT,
                         BOUND);
-        assertThat(filter.judge(before, 0)).isEqualTo(BatchFilter.Outcome.SAME);
+        assertThat(filter.filter(before, 0)).isEqualTo(BatchFilter.Outcome.SAME);
     }
 }

@@ -63,7 +63,7 @@ final class KeyOffsetsTest {
         var scan =
                 new KeyScan(
                         keys,
-                        new TransactionTrail(List.of()),
+                        new TransactionTracker(List.of()),
                         0,
                         UnpooledByteBufAllocator.DEFAULT,
                         1 << 20);
@@ -78,7 +78,7 @@ final class KeyOffsetsTest {
         var scan =
                 new KeyScan(
                         keys,
-                        new TransactionTrail(List.of()),
+                        new TransactionTracker(List.of()),
                         0,
                         UnpooledByteBufAllocator.DEFAULT,
                         1 << 20);

@@ -282,7 +282,7 @@ final class CompactionTest {
     void aProducerIsKnownThoughItsNewestBatchWasNotWritten() {
         world.append(log, by(9, 0, 0, "a=1"));
         append("a=2");
-        assertThat(log.control().keepState(2)).isEqualTo(2);
+        assertThat(log.control().snapshotUpTo(2)).isEqualTo(2);
         world.append(log, by(9, 1, 0, "b=1"));
         world.scheduler.advanceNanos(16 * SECOND); // the writer has no turn
         world.scheduler.runReady();

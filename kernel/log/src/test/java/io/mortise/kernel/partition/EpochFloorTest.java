@@ -34,60 +34,60 @@ class EpochFloorTest {
 
     @Test
     void goesOnAfterTheHighestOfAllLives() throws IOException {
-        assertThat(new EpochFloor(files).reach(0)).isZero();
+        assertThat(new EpochFloor(files).reserveAtLeast(0)).isZero();
         EpochFloor second = new EpochFloor(files);
-        assertThat(second.reach(0)).isEqualTo(1);
-        assertThat(second.reach(40)).isEqualTo(40);
-        assertThat(second.reach(0)).as("another partition, of the same life").isEqualTo(1);
+        assertThat(second.reserveAtLeast(0)).isEqualTo(1);
+        assertThat(second.reserveAtLeast(40)).isEqualTo(40);
+        assertThat(second.reserveAtLeast(0)).as("another partition, of the same life").isEqualTo(1);
         files.crash();
-        assertThat(new EpochFloor(files).reach(0)).isEqualTo(41);
+        assertThat(new EpochFloor(files).reserveAtLeast(0)).isEqualTo(41);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {FILE, COPY})
     void oneOfTheTwoIsEnough(String damaged) throws IOException {
-        new EpochFloor(files).reach(40);
+        new EpochFloor(files).reserveAtLeast(40);
         damage(damaged);
-        assertThat(new EpochFloor(files).reach(0)).isEqualTo(41);
+        assertThat(new EpochFloor(files).reserveAtLeast(0)).isEqualTo(41);
         damage(damaged.equals(FILE) ? COPY : FILE);
-        assertThat(new EpochFloor(files).reach(0)).as("it was written anew").isEqualTo(42);
+        assertThat(new EpochFloor(files).reserveAtLeast(0)).as("it was written anew").isEqualTo(42);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {FILE, COPY})
     void oneThatIsGoneIsMadeAgain(String gone) throws IOException {
-        new EpochFloor(files).reach(40);
+        new EpochFloor(files).reserveAtLeast(40);
         files.delete(gone);
-        assertThat(new EpochFloor(files).reach(0)).isEqualTo(41);
+        assertThat(new EpochFloor(files).reserveAtLeast(0)).isEqualTo(41);
         assertThat(files.exists(gone)).isTrue();
     }
 
     @Test
     void aDeathBetweenTheTwoLosesNoEpochThatWasUsed() throws IOException {
-        new EpochFloor(files).reach(40);
+        new EpochFloor(files).reserveAtLeast(40);
         byte[] old = content(COPY);
-        new EpochFloor(files).reach(41);
+        new EpochFloor(files).reserveAtLeast(41);
         try (StorageFile file = files.open(COPY, OpenMode.WRITE)) {
             file.write(ByteBuffer.wrap(old), 0);
             file.force();
         }
-        assertThat(new EpochFloor(files).reach(0)).isEqualTo(42);
+        assertThat(new EpochFloor(files).reserveAtLeast(0)).isEqualTo(42);
     }
 
     @Test
     void withNeitherItIsRefusedWithWhatToDo() throws IOException {
-        new EpochFloor(files).reach(40);
+        new EpochFloor(files).reserveAtLeast(40);
         damage(FILE);
         damage(COPY);
         refuses();
         files.delete(COPY);
         refuses();
         files.delete(FILE); // as the message says
-        assertThat(new EpochFloor(files).reach(0)).isZero();
+        assertThat(new EpochFloor(files).reserveAtLeast(0)).isZero();
     }
 
     private void refuses() throws IOException {
-        assertThatThrownBy(() -> new EpochFloor(files).reach(0))
+        assertThatThrownBy(() -> new EpochFloor(files).reserveAtLeast(0))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("epoch and epoch.copy (below partitions/")
                 .hasMessageContaining("Restore one of the two from a backup")

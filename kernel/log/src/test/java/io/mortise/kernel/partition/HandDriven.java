@@ -99,7 +99,7 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
                 clock,
                 scheduler,
                 files,
-                Directories.alone(),
+                Directories.single(),
                 metrics,
                 this::made,
                 this,

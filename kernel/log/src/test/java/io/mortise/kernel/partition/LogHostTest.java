@@ -194,7 +194,7 @@ final class LogHostTest {
         many.crash();
         List<PartitionLog> logs = IntStream.range(0, 20).mapToObj(many::open).toList();
 
-        new ReplayBound(logs, options).keep();
+        new ReplayBound(logs, options).enforce();
 
         List<Integer> kept = new ArrayList<>();
         for (int i = 0; i < 20; i++) {

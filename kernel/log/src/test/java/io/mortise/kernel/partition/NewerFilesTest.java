@@ -47,7 +47,7 @@ class NewerFilesTest {
     @Test
     void anEpochFileIsRefused() throws IOException {
         makeNewer(EPOCH);
-        assertThatThrownBy(() -> new EpochFloor(world.files).reach(0))
+        assertThatThrownBy(() -> new EpochFloor(world.files).reserveAtLeast(0))
                 .isInstanceOf(IOException.class)
                 .hasMessageMatching("epoch has version 99; this broker reads up to \\d+");
     }

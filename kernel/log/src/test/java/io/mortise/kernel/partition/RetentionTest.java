@@ -117,7 +117,7 @@ final class RetentionTest {
     @Test
     void whereAllStaysNothingIsRescued() {
         RetentionHold rescue = hold(5, Policy.RESCUE);
-        try (Registration still = world.host.holdStill()) {
+        try (Registration still = world.host.freezeForBackup()) {
             later();
             assertThat(still).isNotNull();
             assertThat(told).isEmpty();
@@ -135,7 +135,7 @@ final class RetentionTest {
         answer = new CompletableFuture<>();
         hold(5, Policy.RESCUE);
         later();
-        Registration still = world.host.holdStill();
+        Registration still = world.host.freezeForBackup();
         answer.complete(null);
         later();
         assertThat(log.logStartOffset()).isEqualTo(5);

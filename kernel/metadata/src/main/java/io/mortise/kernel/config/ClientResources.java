@@ -25,7 +25,7 @@ public final class ClientResources {
     private ClientResources() {}
 
     /** Returns true if the resource is {@code all}, ignoring case. */
-    public static boolean meant(@Nullable String resource) {
+    public static boolean isAll(@Nullable String resource) {
         return ALL.equalsIgnoreCase(resource);
     }
 }

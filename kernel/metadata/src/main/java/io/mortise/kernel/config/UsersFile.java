@@ -127,7 +127,7 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
                 "patternType",
                 "pattern",
                 "operation");
-        if (!ClientResources.meant(section.optional("resource"))) {
+        if (!ClientResources.isAll(section.optional("resource"))) {
             return List.of(
                     rule(
                             section,

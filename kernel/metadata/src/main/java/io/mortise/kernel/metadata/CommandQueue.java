@@ -51,7 +51,7 @@ final class CommandQueue {
     private boolean closed;
     private long proposals;
     private @Nullable Batch inFlight;
-    private volatile boolean away;
+    private volatile boolean unavailable;
 
     /**
      * Creates an empty queue.
@@ -99,7 +99,7 @@ final class CommandQueue {
     void applied(String proposal, boolean stale) {
         Batch batch = takeInFlight(proposal);
         if (batch != null) {
-            cameBack();
+            markAvailable();
         }
         if (batch != null && stale) {
             decideAgain(batch);
@@ -120,7 +120,7 @@ final class CommandQueue {
 
     /** Returns false if the last proposal failed. */
     boolean available() {
-        return !away;
+        return !unavailable;
     }
 
     /** Fails the waiting commands and rejects new ones. */
@@ -179,15 +179,15 @@ final class CommandQueue {
     private void proposed(Batch batch, @Nullable Throwable failure) {
         if (failure != null && takeInFlight(batch.proposal) != null) {
             RefusedException refused = unavailable(failure);
-            went(refused);
+            markUnavailable(refused);
             finish(batch, refused);
         }
     }
 
     /** Marks metadata as unavailable and logs that once per outage. */
-    private void went(RefusedException why) {
-        if (!away) {
-            away = true;
+    private void markUnavailable(RefusedException why) {
+        if (!unavailable) {
+            unavailable = true;
             LOG.warn(
                     "Metadata is unavailable: topics, users and rules cannot be changed until it"
                             + " recovers, but existing ones are still served. Cause: {}",
@@ -195,9 +195,9 @@ final class CommandQueue {
         }
     }
 
-    private void cameBack() {
-        if (away) {
-            away = false;
+    private void markAvailable() {
+        if (unavailable) {
+            unavailable = false;
             LOG.info("Metadata is available again.");
         }
     }

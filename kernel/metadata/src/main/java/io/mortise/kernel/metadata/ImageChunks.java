@@ -39,7 +39,7 @@ public final class ImageChunks {
      *
      * @param directory the log's directory, which is created if it is missing
      */
-    public static void found(FileLayer files, String directory, List<byte[]> chunks)
+    public static void createLocalLog(FileLayer files, String directory, List<byte[]> chunks)
             throws IOException {
         files.createDirectories(directory);
         long index = Math.max(1, read(chunks).version());

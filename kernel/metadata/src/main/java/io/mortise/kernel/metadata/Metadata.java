@@ -179,7 +179,7 @@ public final class Metadata implements AutoCloseable {
         applying.lock();
         try {
             MetadataImage now = image;
-            tell(
+            notifyListener(
                     listener,
                     MetadataImage.EMPTY,
                     now,
@@ -276,14 +276,14 @@ public final class Metadata implements AutoCloseable {
             MetadataImage before = image;
             image = after;
             for (Listener listener : listeners) {
-                tell(listener, before, after, records);
+                notifyListener(listener, before, after, records);
             }
         } finally {
             applying.unlock();
         }
     }
 
-    private static void tell(
+    private static void notifyListener(
             Listener listener,
             MetadataImage before,
             MetadataImage after,

@@ -11,9 +11,9 @@ package io.mortise.kernel.metadata;
  * @param hash the bundle's hash, as {@code sha256:} and 64 hexadecimal digits, or empty for the
  *     shipped bundle
  */
-public record PluginEntry(String id, String kind, String version, String hash, Wanted wanted) {
+public record PluginEntry(String id, String kind, String version, String hash, DesiredState wanted) {
     /** The desired state. */
-    public enum Wanted {
+    public enum DesiredState {
         ACTIVE,
         /** Installed, but stopped by an operator. */
         STOPPED,
@@ -22,16 +22,16 @@ public record PluginEntry(String id, String kind, String version, String hash, W
     }
 
     /** Returns an entry for the bundle that is shipped with the broker. */
-    public static PluginEntry shipped(String id, String kind, Wanted wanted) {
+    public static PluginEntry shipped(String id, String kind, DesiredState wanted) {
         return new PluginEntry(id, kind, "", "", wanted);
     }
 
     /** Returns true if this entry is equivalent to having no entry. */
     public boolean isDefault() {
-        return hash.isEmpty() && wanted == Wanted.ACTIVE;
+        return hash.isEmpty() && wanted == DesiredState.ACTIVE;
     }
 
-    public PluginEntry withWanted(Wanted other) {
+    public PluginEntry withWanted(DesiredState other) {
         return new PluginEntry(id, kind, version, hash, other);
     }
 }

@@ -170,7 +170,7 @@ final class Replay {
                 put.kind(),
                 put.version(),
                 put.hash(),
-                PluginEntry.Wanted.valueOf(put.wanted()));
+                PluginEntry.DesiredState.valueOf(put.wanted()));
     }
 
     private static ConnectorDefinition connector(ConnectorPut put) {

@@ -177,7 +177,7 @@ public final class BrokerTopic implements GenerationalTopic {
     }
 
     /** Called by the partition host when this node stops leading a partition or its log fails. */
-    public void unlead(int index) {
+    public void resignLeadership(int index) {
         set(index, null);
         announce.accept(this);
     }

@@ -30,7 +30,7 @@ final class TopicListeners {
     synchronized Registration add(
             Executor executor, TopicListener listener, Collection<BrokerTopic> present) {
         Registered added = new Registered(executor, listener);
-        present.forEach(topic -> tell(added, it -> it.changed(topic)));
+        present.forEach(topic -> notifyListener(added, it -> it.changed(topic)));
         registered.add(added);
         return () -> remove(added);
     }
@@ -46,7 +46,7 @@ final class TopicListeners {
 
     synchronized void remove(BrokerTopic topic, Runnable withdraw) {
         withdraw.run();
-        registered.forEach(one -> tell(one, it -> it.deleted(topic)));
+        registered.forEach(one -> notifyListener(one, it -> it.deleted(topic)));
     }
 
     synchronized void changed(BrokerTopic topic, BooleanSupplier stillThere) {
@@ -56,10 +56,10 @@ final class TopicListeners {
     }
 
     synchronized void changed(BrokerTopic topic) {
-        registered.forEach(one -> tell(one, it -> it.changed(topic)));
+        registered.forEach(one -> notifyListener(one, it -> it.changed(topic)));
     }
 
-    private static void tell(Registered one, Consumer<TopicListener> event) {
+    private static void notifyListener(Registered one, Consumer<TopicListener> event) {
         try {
             one.executor.execute(() -> event.accept(one.listener));
         } catch (RejectedExecutionException e) {

@@ -103,7 +103,7 @@ public final class TopicLogs implements PartitionHost, EngineCatalog, Leadership
     @Override
     public void lost(Partition partition, Refusal why) {
         if (partition.topic() instanceof BrokerTopic topic) {
-            topic.unlead(partition.index());
+            topic.resignLeadership(partition.index());
         }
     }
 }

@@ -53,7 +53,7 @@ public final class AdminHttp implements AdminProvider {
         connections.add(connection.channel());
         ChannelPipeline pipeline = connection.channel().pipeline();
         var callers =
-                new Callers(context.administration(), context.broker().security(), connection);
+                new CallerResolver(context.administration(), context.broker().security(), connection);
         var gate = new CallerGate(callers);
         var bodies =
                 new BodyMemory(
@@ -67,7 +67,7 @@ public final class AdminHttp implements AdminProvider {
         pipeline.addLast(new WebSocketUpgrades(connection, connections));
         pipeline.addLast(gate);
         pipeline.addLast(bodies);
-        pipeline.addLast(new WholeRequests(maxBodyBytes));
+        pipeline.addLast(new RequestAggregator(maxBodyBytes));
         pipeline.addLast(
                 new ResourceHandler(context, callers, gate::caller, streams, bodies, unsent));
     }

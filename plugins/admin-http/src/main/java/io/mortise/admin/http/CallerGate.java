@@ -26,15 +26,15 @@ import java.util.concurrent.TimeUnit;
 final class CallerGate extends ChannelInboundHandlerAdapter {
     static final String LOGIN = "/api/v1/login";
     private static final int MOST_BYTES_OF_STRANGERS = 16 << 10;
-    private static final int STRANGERS_IDLE_SECONDS = 60;
+    private static final int UNAUTHENTICATED_IDLE_SECONDS = 60;
 
-    private final Callers callers;
+    private final CallerResolver callers;
     private @Nullable Caller caller;
     private @Nullable Future<?> idle;
     private long bodyBytes;
     private boolean refused;
 
-    CallerGate(Callers callers) {
+    CallerGate(CallerResolver callers) {
         this.callers = callers;
     }
 
@@ -81,9 +81,9 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
         if (!request.decoderResult().isSuccess()) {
             context.fireChannelRead(request); // a later handler responds with 400
             return;
-        } else if (isForEverybody(new QueryStringDecoder(request.uri()).rawPath())) {
+        } else if (isPublic(new QueryStringDecoder(request.uri()).rawPath())) {
             Runnable close = context::close;
-            idle = context.executor().schedule(close, STRANGERS_IDLE_SECONDS, TimeUnit.SECONDS);
+            idle = context.executor().schedule(close, UNAUTHENTICATED_IDLE_SECONDS, TimeUnit.SECONDS);
             admit(context, request, null);
             return;
         }
@@ -131,7 +131,7 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
         }
     }
 
-    static boolean isForEverybody(String path) {
+    static boolean isPublic(String path) {
         return path.equals(LOGIN) || !(path.startsWith("/api/") || path.equals("/metrics"));
     }
 }

@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class EventStream {
     private static final String TYPE = "text/event-stream";
-    private static final int MOST = 128;
+    private static final int MAX_STREAMS = 128;
     private static final long PAUSE_AFTER_NEWS_MILLIS = 100;
     private static final long PAUSE_MILLIS = 400;
 
@@ -47,7 +47,7 @@ final class EventStream {
     private static final int ROUNDS_OF_SILENCE = 25;
 
     private final ChannelHandlerContext context;
-    private final Callers callers;
+    private final CallerResolver callers;
     private final UnsentResponses unsent;
     private final Authorization shown;
     private final Request request;
@@ -57,7 +57,7 @@ final class EventStream {
 
     private EventStream(
             ChannelHandlerContext context,
-            Callers callers,
+            CallerResolver callers,
             UnsentResponses unsent,
             Authorization shown,
             Request request) {
@@ -83,20 +83,20 @@ final class EventStream {
      */
     static void open(
             ChannelHandlerContext context,
-            Callers callers,
+            CallerResolver callers,
             ChannelGroup streams,
             UnsentResponses unsent,
             HttpRequest head,
             Request request) {
         Authorization shown = Authorization.of(head);
-        if (shown == null || streams.size() >= MOST) {
+        if (shown == null || streams.size() >= MAX_STREAMS) {
             Responses.send(
                     context,
                     false,
                     Responses.problem(
                             HttpResponseStatus.SERVICE_UNAVAILABLE,
                             Reason.BUSY,
-                            MOST
+                            MAX_STREAMS
                                     + " event streams are already open, which is the maximum; close"
                                     + " one or try again later"));
             return;

@@ -46,7 +46,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
 
     private final AdminContext plugin;
     private final Administration administration;
-    private final Callers callers;
+    private final CallerResolver callers;
     private final Supplier<@Nullable Caller> caller;
     private final ChannelGroup streams;
     private final BodyMemory bodies;
@@ -60,7 +60,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
      */
     ResourceHandler(
             AdminContext plugin,
-            Callers callers,
+            CallerResolver callers,
             Supplier<@Nullable Caller> caller,
             ChannelGroup streams,
             BodyMemory bodies,
@@ -102,7 +102,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
             ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder uri) {
         Caller who = caller.get();
         if (who == null) {
-            send(context, request, forEverybody(request, uri.rawPath()));
+            send(context, request, handlePublic(request, uri.rawPath()));
         } else if (uri.rawPath().equals("/metrics")) {
             send(context, request, aside(() -> metrics(who)));
         } else if (EventStream.wanted(request)) {
@@ -115,7 +115,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
         }
     }
 
-    private CompletionStage<FullHttpResponse> forEverybody(FullHttpRequest request, String path) {
+    private CompletionStage<FullHttpResponse> handlePublic(FullHttpRequest request, String path) {
         HttpMethod method = request.method();
         if (path.equals("/health/live") || path.equals("/health/ready")) {
             return completedFuture(health(path));

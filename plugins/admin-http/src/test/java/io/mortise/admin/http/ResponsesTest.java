@@ -34,7 +34,7 @@ class ResponsesTest {
 
     @Test
     void aBodyThatIsTooLargeIsRefusedInThatShape() {
-        var channel = new EmbeddedChannel(new HttpServerCodec(), new WholeRequests(10));
+        var channel = new EmbeddedChannel(new HttpServerCodec(), new RequestAggregator(10));
         channel.writeInbound(
                 Unpooled.copiedBuffer(
                         "POST /api/v1/topics HTTP/1.1\r\nContent-Length: 11\r\n\r\nhello world",
@@ -54,10 +54,10 @@ class ResponsesTest {
 
     @Test
     void theApiAndMetricsAreNotForEverybody() {
-        assertThat(CallerGate.isForEverybody("/health/live")).isTrue();
-        assertThat(CallerGate.isForEverybody("/api/v1/login")).isTrue();
-        assertThat(CallerGate.isForEverybody("/api/v1/login-links")).isFalse();
-        assertThat(CallerGate.isForEverybody("/api/v1/health")).isFalse();
-        assertThat(CallerGate.isForEverybody("/metrics")).isFalse();
+        assertThat(CallerGate.isPublic("/health/live")).isTrue();
+        assertThat(CallerGate.isPublic("/api/v1/login")).isTrue();
+        assertThat(CallerGate.isPublic("/api/v1/login-links")).isFalse();
+        assertThat(CallerGate.isPublic("/api/v1/health")).isFalse();
+        assertThat(CallerGate.isPublic("/metrics")).isFalse();
     }
 }

@@ -39,7 +39,7 @@ final class PasswordAuthenticator implements ProofAuthenticator {
      * The minimum iteration count that clients accept (RFC 7677, section 4). It is sufficient for a
      * generated secret, which cannot be guessed.
      */
-    private static final int LEAST_SCRAM_ITERATIONS = 4_096;
+    private static final int MIN_SCRAM_ITERATIONS = 4_096;
 
     private final UserStore users;
     private final int iterations;
@@ -61,7 +61,7 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         this.random = random;
         this.anonymous = anonymous;
         this.wrong = new WrongPasswords(random);
-        this.nobody = PasswordHash.ofNobody(iterations, random);
+        this.nobody = PasswordHash.dummy(iterations, random);
     }
 
     @Override
@@ -198,7 +198,7 @@ final class PasswordAuthenticator implements ProofAuthenticator {
     public GeneratedSecret generate() {
         GeneratedSecret made = SecretHash.generate(random);
         byte[] secret = made.secret().getBytes(StandardCharsets.US_ASCII);
-        List<ScramKeys> scram = keys(secret, LEAST_SCRAM_ITERATIONS).scram();
+        List<ScramKeys> scram = keys(secret, MIN_SCRAM_ITERATIONS).scram();
         return new GeneratedSecret(
                 made.secret(), new StoredCredential(made.credential(), scram, null).text());
     }

@@ -27,7 +27,7 @@ record PasswordHash(int iterations, byte[] salt, byte[] hash) {
     private static final int HASH_BYTES = 64;
 
     /** Returns a random dummy hash, which is cheap to create and as slow to check as a real one. */
-    static PasswordHash ofNobody(int iterations, RandomGenerator random) {
+    static PasswordHash dummy(int iterations, RandomGenerator random) {
         byte[] salt = new byte[SALT_BYTES];
         byte[] hash = new byte[HASH_BYTES];
         random.nextBytes(salt);

@@ -111,7 +111,7 @@ final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming 
     }
 
     /** Notifies the listener of the trimmed logs. Called on the writer thread without a lock. */
-    void tellTrimmed() {
+    void notifyTrimmed() {
         if (!trimmed.isEmpty()) {
             for (MemoryLog log : trimmed) {
                 listener.trimmed(log.id(), log.startOffset());

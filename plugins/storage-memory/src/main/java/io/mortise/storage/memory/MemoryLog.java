@@ -22,7 +22,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class MemoryLog implements LogStorage {
     private static final int FIRST_BLOCK = 4 << 10;
-    private static final int GREATEST_BLOCK = 256 << 10;
+    private static final int MAX_BLOCK_BYTES = 256 << 10;
 
     private final MemoryEngine engine;
     private final LogId id;
@@ -78,7 +78,7 @@ final class MemoryLog implements LogStorage {
             endOffset = end;
         } finally {
             lock.unlock();
-            engine.tellTrimmed();
+            engine.notifyTrimmed();
         }
     }
 
@@ -131,7 +131,7 @@ final class MemoryLog implements LogStorage {
         int capacity = Math.max(length, Math.min(nextCapacity, Math.max(FIRST_BLOCK, extentBytes)));
         engine.take(this, capacity);
         var block = new MemoryBlock(budget, capacity, endOffset);
-        nextCapacity = Math.min(GREATEST_BLOCK, nextCapacity * 2);
+        nextCapacity = Math.min(MAX_BLOCK_BYTES, nextCapacity * 2);
         blocks.add(block);
         blockOpen = true;
         return block;
@@ -294,11 +294,11 @@ final class MemoryLog implements LogStorage {
      */
     @Override
     public void replace(long from, long to, List<ByteBuffer> batches) throws IOException {
-        Replacement.check(name, from, to, batches);
+        ReplacementBlocks.check(name, from, to, batches);
         boolean done = from == to;
         while (!done) {
             List<MemoryBlock> old = retained(from, to);
-            var fresh = new Replacement(name, budget, old.getFirst().baseOffset);
+            var fresh = new ReplacementBlocks(name, budget, old.getFirst().baseOffset);
             try {
                 fill(fresh, old, from, to, batches);
                 done = swap(old, fresh.finish(old.getLast().endOffset));
@@ -341,7 +341,7 @@ final class MemoryLog implements LogStorage {
     }
 
     private void fill(
-            Replacement fresh, List<MemoryBlock> old, long from, long to, List<ByteBuffer> batches)
+            ReplacementBlocks fresh, List<MemoryBlock> old, long from, long to, List<ByteBuffer> batches)
             throws IOException {
         MemoryBlock first = old.getFirst();
         MemoryBlock last = old.getLast();

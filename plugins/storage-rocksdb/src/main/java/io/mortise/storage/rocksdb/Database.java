@@ -57,7 +57,7 @@ final class Database implements AutoCloseable {
     final RocksDB rocks;
 
     /** Opens the database, creating it if necessary, and replays its write-ahead log. */
-    Database(String path, Settings settings) throws RocksDBException, IOException {
+    Database(String path, RocksSettings settings) throws RocksDBException, IOException {
         try {
             cache = own(new LRUCache(settings.blockCacheBytes()));
             statistics = own(new Statistics());
@@ -96,7 +96,7 @@ final class Database implements AutoCloseable {
         return resource;
     }
 
-    private void configure(DBOptions options, Settings settings) {
+    private void configure(DBOptions options, RocksSettings settings) {
         options.setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setManualWalFlush(true)

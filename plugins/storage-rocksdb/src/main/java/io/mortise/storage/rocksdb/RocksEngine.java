@@ -46,13 +46,13 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
                     + " copy, and check the disk";
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);
-    private static final long LOOK_NANOS = 200_000_000L;
+    private static final long SPACE_CHECK_INTERVAL_NANOS = 200_000_000L;
     private static final Set<Durability> LEVELS =
             Set.of(Durability.MEMORY, Durability.OS, Durability.DISK);
 
     private final DatabaseFiles files;
     private final Clock clock;
-    private final Settings settings;
+    private final RocksSettings settings;
     private final EngineMetrics metrics;
     private final List<Registration> gauges;
     private final ReentrantReadWriteLock life = new ReentrantReadWriteLock();
@@ -69,7 +69,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
     private boolean roomKnown;
     private long roomNanos;
 
-    RocksEngine(DatabaseFiles files, Settings settings, Clock clock, Metrics metrics) {
+    RocksEngine(DatabaseFiles files, RocksSettings settings, Clock clock, Metrics metrics) {
         this.files = files;
         this.clock = clock;
         this.settings = settings;
@@ -211,7 +211,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
 
     /** Like {@link #enter}, but first opens or reopens the database if necessary. */
     @SuppressWarnings("LockNotBeforeTry") // unlocked by leave()
-    private Database enterAnew() throws IOException {
+    private Database enterReopening() throws IOException {
         while (true) {
             life.readLock().lock();
             Database open = database;
@@ -300,7 +300,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
      */
     void beforeAppend(Durability level, String log, long offset) throws IOException {
         long now = clock.nanoTime();
-        if (!roundBegun && (!roomKnown || now - roomNanos >= LOOK_NANOS)) {
+        if (!roundBegun && (!roomKnown || now - roomNanos >= SPACE_CHECK_INTERVAL_NANOS)) {
             roomKnown = false;
             long usable = files.usableBytes();
             if (usable < settings.reserveBytes()) {
@@ -353,7 +353,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
     @Override
     public LogStorage openLog(LogId id, int leaderEpoch, LogConfig config) throws IOException {
         requireLevel(id.toString(), config);
-        Database open = enterAnew();
+        Database open = enterReopening();
         LogEntry entry = lockedEntry(id);
         try {
             if (entry.open) {
@@ -406,7 +406,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         if (entry == null) {
             return;
         }
-        Database open = enterAnew();
+        Database open = enterReopening();
         entry.lock.lock();
         try (var batch = new WriteBatch()) {
             if (entry.open) {
@@ -477,7 +477,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
     @Override
     public KeyValueSpace openSpace(String name) throws IOException {
         byte[] prefix = RocksSpace.prefix(name);
-        enterAnew();
+        enterReopening();
         try {
             var space = new RocksSpace(this, name, prefix, generation);
             if (spaces.putIfAbsent(name, space) != null) {
@@ -499,7 +499,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         if (spaces.containsKey(name)) {
             throw new IllegalStateException("space " + name + " is open and cannot be deleted");
         }
-        Database open = enterAnew();
+        Database open = enterReopening();
         try (var batch = new WriteBatch()) {
             batch.deleteRange(open.spaces(), prefix, RocksSpace.after(prefix));
             open.write(batch);

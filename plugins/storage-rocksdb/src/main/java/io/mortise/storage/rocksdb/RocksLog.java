@@ -78,7 +78,7 @@ final class RocksLog implements LogStorage {
         }
         var extents = new LogExtents(bounds.base(), sealed);
         long end = Math.max(bounds.end(), extents.growingBase());
-        try (var walk = new BatchWalk(database, bounds.number(), extents.growingBase())) {
+        try (var walk = new BatchHeaderIterator(database, bounds.number(), extents.growingBase())) {
             for (; walk.isValid(); walk.next()) {
                 end = Math.max(end, walk.lastOffset() + 1);
                 extents.add(walk.sizeInBytes(), walk.lastOffset() + 1, walk.maxTimestamp());
@@ -242,8 +242,8 @@ final class RocksLog implements LogStorage {
         }
         each.status();
         return batches.isEmpty()
-                ? MemorySlice.empty(offset, next)
-                : MemorySlice.of(base, next, batches, bytes);
+                ? RocksSlice.empty(offset, next)
+                : RocksSlice.of(base, next, batches, bytes);
     }
 
     private CorruptLogException corrupt(long lastOffset, @Nullable String why) {
@@ -330,14 +330,14 @@ final class RocksLog implements LogStorage {
      * {@code offset}.
      */
     private long cutAt(Database database, long offset) throws RocksDBException {
-        try (var walk = new BatchWalk(database, number, offset)) {
+        try (var walk = new BatchHeaderIterator(database, number, offset)) {
             return walk.isValid() ? Math.min(offset, walk.baseOffset()) : offset;
         }
     }
 
     /** Adds the stored batches below offset {@code cut} to the active extent of {@code left}. */
     private void measure(Database database, LogExtents left, long cut) throws RocksDBException {
-        try (var walk = new BatchWalk(database, number, left.growingBase())) {
+        try (var walk = new BatchHeaderIterator(database, number, left.growingBase())) {
             for (; walk.isValid() && walk.lastOffset() < cut; walk.next()) {
                 left.add(walk.sizeInBytes(), walk.lastOffset() + 1, walk.maxTimestamp());
             }
@@ -451,8 +451,8 @@ final class RocksLog implements LogStorage {
             Database database, List<LogExtent> old, long from, long to, List<ByteBuffer> batches)
             throws RocksDBException, IOException {
         var fresh =
-                new Replacement(name, old.getFirst().baseOffset(), config.extentBytes(), from, to);
-        try (var walk = new BatchWalk(database, number, old.getFirst().baseOffset())) {
+                new ReplacementExtents(name, old.getFirst().baseOffset(), config.extentBytes(), from, to);
+        try (var walk = new BatchHeaderIterator(database, number, old.getFirst().baseOffset())) {
             fresh.measure(walk, batches, old.getLast().endOffset());
         }
         shape.lock();

@@ -24,7 +24,7 @@ public final class RocksStorageProvider implements StorageEngineProvider {
         var engine =
                 new RocksEngine(
                         new DatabaseFiles(context),
-                        Settings.of(context),
+                        RocksSettings.of(context),
                         context.clock(),
                         context.metrics());
         engine.openIfPresent();

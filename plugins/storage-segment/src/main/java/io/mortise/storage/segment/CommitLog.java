@@ -29,16 +29,16 @@ import java.util.zip.CRC32C;
  */
 final class CommitLog {
     private static final long FIRST_ALLOCATION = 256 << 10;
-    private static final int GREATEST_COUNT = 16;
-    private static final int GREATEST_SPARE_COUNT = 2;
-    private static final long GREATEST_STEP = 1 << 20;
+    private static final int MAX_FILES = 16;
+    private static final int MAX_SPARE_FILES = 2;
+    private static final long MAX_GROWTH_BYTES = 1 << 20;
 
     /** The maximum size of a file's first frame. */
     private static final int BEGIN_ROOM = 4 << 10;
 
     private final FileLayer files;
     private final RandomGenerator random;
-    private final Settings settings;
+    private final SegmentSettings settings;
     private final EngineMetrics metrics;
     private final CRC32C crc = new CRC32C();
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(16);
@@ -80,7 +80,7 @@ final class CommitLog {
 
     private volatile boolean nextWanted;
 
-    CommitLog(FileLayer files, RandomGenerator random, Settings settings, EngineMetrics metrics) {
+    CommitLog(FileLayer files, RandomGenerator random, SegmentSettings settings, EngineMetrics metrics) {
         this.files = files;
         this.random = random;
         this.settings = settings;
@@ -197,7 +197,7 @@ final class CommitLog {
     /** Returns true if the live data of the oldest file should be copied out. */
     boolean full() {
         return !old.isEmpty()
-                && (bytes() > settings.commitLogBytes() || old.size() > GREATEST_COUNT);
+                && (bytes() > settings.commitLogBytes() || old.size() > MAX_FILES);
     }
 
     long bytes() {
@@ -246,7 +246,7 @@ final class CommitLog {
             CommitFile file = old.remove();
             oldBytes -= file.end;
             boolean again =
-                    spare.size() < GREATEST_SPARE_COUNT
+                    spare.size() < MAX_SPARE_FILES
                             && file.shared().unshared()
                             && !file.failed
                             && current != null
@@ -290,7 +290,7 @@ final class CommitLog {
     @Nullable CommitFile offer(@Nullable CommitFile made, long bytes) {
         making = false;
         if (made == null) {
-            notBefore = end + GREATEST_STEP;
+            notBefore = end + MAX_GROWTH_BYTES;
         }
         if (made == null || made.number() < leastNext || ready != null) {
             return made;
@@ -330,7 +330,7 @@ final class CommitLog {
             file = next(bytes);
         }
         if (end + bytes > allocated) {
-            allocated = Math.max(end + bytes, allocated + Math.min(allocated, GREATEST_STEP));
+            allocated = Math.max(end + bytes, allocated + Math.min(allocated, MAX_GROWTH_BYTES));
             file.shared().file().allocate(allocated);
         }
         return file;

@@ -24,7 +24,7 @@ final class DamageLog {
                 + " or another copy, or move the log's start offset past it, and check the disk";
 
     private static final Logger LOG = LoggerFactory.getLogger(DamageLog.class);
-    private static final int MOST = 10_000;
+    private static final int MAX_PROBLEMS = 10_000;
 
     private record Key(@Nullable LogId log, String file, long from) {}
 
@@ -39,7 +39,7 @@ final class DamageLog {
     }
 
     /** Counts a read that failed on damaged bytes, and records the damage. */
-    void refused(LogId log, DamagedBytes damaged) {
+    void refused(LogId log, DamagedRangeException damaged) {
         refused.add(1);
         found(damaged.problem(log));
     }
@@ -52,7 +52,7 @@ final class DamageLog {
         lock.lock();
         try {
             var key = new Key(problem.log(), problem.file(), problem.fromOffset());
-            if (known.size() >= MOST || known.putIfAbsent(key, problem) != null) {
+            if (known.size() >= MAX_PROBLEMS || known.putIfAbsent(key, problem) != null) {
                 return;
             }
         } finally {
@@ -63,7 +63,7 @@ final class DamageLog {
     }
 
     /** Records damage that the engine repairs from redundant information. */
-    void mended(String path, String problem) {
+    void repaired(String path, String problem) {
         String remedy =
                 "no data is lost, because the engine rewrites the damaged part; check the disk";
         found(new StorageProblem(null, path, -1, -1, problem, remedy));

@@ -14,7 +14,7 @@ import java.io.IOException;
  * state.
  */
 final class DiskReserve {
-    private static final long GREATEST_CREDIT = 4 << 20;
+    private static final long MAX_CREDIT_BYTES = 4 << 20;
 
     private static final int LAST_RESERVE_DIVISOR = 4;
 
@@ -61,6 +61,6 @@ final class DiskReserve {
                             + reserveBytes
                             + "; free space on the disk, and appends will be accepted again");
         }
-        credit = Math.min(GREATEST_CREDIT, left / 4);
+        credit = Math.min(MAX_CREDIT_BYTES, left / 4);
     }
 }

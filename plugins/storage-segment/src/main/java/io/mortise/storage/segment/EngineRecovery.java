@@ -10,7 +10,7 @@ import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.runtime.StorageFile;
 import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.StorageProblem;
-import io.mortise.storage.segment.LogSeed.Found;
+import io.mortise.storage.segment.LogSeed.DataFrame;
 import io.mortise.storage.segment.file.Checkpoint;
 import io.mortise.storage.segment.file.Checkpoint.Cut;
 import io.mortise.storage.segment.file.CommitFile;
@@ -111,7 +111,7 @@ final class EngineRecovery implements CommitFile.Visitor {
         files.createDirectories(CommitFile.DIRECTORY);
         files.createDirectories(ExtentFile.DIRECTORY);
         boolean first = !Checkpoint.exists(files);
-        Checkpoint checkpoint = Checkpoint.read(files, damage::mended);
+        Checkpoint checkpoint = Checkpoint.read(files, damage::repaired);
         if (first) {
             requireFirstFile();
             // From now on, a missing checkpoint means damage.
@@ -158,7 +158,7 @@ final class EngineRecovery implements CommitFile.Visitor {
             }
             FileType.META.read(meta);
         } catch (CorruptLogException corrupt) {
-            damage.mended(META, String.valueOf(corrupt.getMessage()));
+            damage.repaired(META, String.valueOf(corrupt.getMessage()));
             try (StorageFile meta = files.open(META, OpenMode.WRITE)) {
                 writeMeta(meta);
             }
@@ -269,13 +269,13 @@ final class EngineRecovery implements CommitFile.Visitor {
             }
             case Frame.DATA -> {
                 if (seed != null) {
-                    seed.wentOn();
+                    seed.markTruncationComplete();
                     seed.data(found(file, frame, position));
                 }
             }
             case Frame.START -> {
                 if (seed != null) {
-                    seed.wentOn();
+                    seed.markTruncationComplete();
                     seed.startOffset = Math.max(seed.startOffset, Frame.base(frame));
                 }
             }
@@ -340,7 +340,7 @@ final class EngineRecovery implements CommitFile.Visitor {
                 key -> new LogSeed(key, Checkpoint.name(frame), Frame.base(frame), Cut.NONE));
     }
 
-    private static Found found(CommitFile file, ByteBuffer frame, long position) {
+    private static DataFrame found(CommitFile file, ByteBuffer frame, long position) {
         int length = Frame.length(frame);
         long maxTimestamp = -1;
         int batchEpoch = length == 0 ? 0 : BatchHeader.leaderEpoch(frame, Frame.SIZE);
@@ -351,7 +351,7 @@ final class EngineRecovery implements CommitFile.Visitor {
             boolean same = batchEpoch == BatchHeader.leaderEpoch(frame, at);
             batchEpoch = same ? batchEpoch : EpochRuns.UNKNOWN;
         }
-        return new Found(
+        return new DataFrame(
                 file,
                 position,
                 length,
@@ -416,7 +416,7 @@ final class EngineRecovery implements CommitFile.Visitor {
             }
             files.forceDirectory(ExtentFile.DIRECTORY);
         }
-        broken.letGo();
+        broken.releaseUnrecovered();
         return log;
     }
 

@@ -32,7 +32,7 @@ import java.util.zip.CRC32C;
 final class Extent {
     private static final long FIRST_ALLOCATION = 256 << 10;
     private static final long STEP = 1 << 20;
-    private static final long GREATEST_AHEAD = 4 << 20;
+    private static final long MAX_PREALLOCATED_BYTES = 4 << 20;
     private static final int[] NOT_MARKED = {};
 
     final Name name;
@@ -64,7 +64,7 @@ final class Extent {
      * system reports a failed force only once, and possibly not to the round that forces the same
      * bytes.
      */
-    final ReentrantLock asideLock = new ReentrantLock();
+    final ReentrantLock backgroundForceLock = new ReentrantLock();
 
     long endOffset;
     int size;
@@ -112,7 +112,7 @@ final class Extent {
     private int spanTo;
     private boolean unmarked;
 
-    /** True if the file was used since the last call of {@link #rest}. */
+    /** True if the file was used since the last call of {@link #closeIfIdle}. */
     private boolean used;
 
     /** True if the file was closed for being idle before it was sealed. */
@@ -273,7 +273,7 @@ final class Extent {
             int[] crcs = new int[sealed.blocks()];
             if (!ExtentFile.index(
                     open(files).file(), name, sealed, entries.offsets, entries.positions, crcs)) {
-                throw DamagedBytes.index(log, this);
+                throw DamagedRangeException.index(log, this);
             }
             entries.count = sealed.blocks();
             blockCrcs = crcs;
@@ -391,9 +391,9 @@ final class Extent {
      * Returns true if more space should be preallocated in the background. Called under the log's
      * lock or by the writer.
      */
-    boolean cramped(int extentBytes) {
+    boolean needsPreallocation(int extentBytes) {
         long free = allocated - ExtentFile.DATA - touchedEnd;
-        return free < Math.min(touchedEnd, GREATEST_AHEAD) / 2 && allocated < greatest(extentBytes);
+        return free < Math.min(touchedEnd, MAX_PREALLOCATED_BYTES) / 2 && allocated < greatest(extentBytes);
     }
 
     /**
@@ -401,7 +401,7 @@ final class Extent {
      * log's lock.
      */
     long roomAhead(int extentBytes) {
-        long ahead = Math.max(FIRST_ALLOCATION, Math.min(touchedEnd, GREATEST_AHEAD));
+        long ahead = Math.max(FIRST_ALLOCATION, Math.min(touchedEnd, MAX_PREALLOCATED_BYTES));
         return Math.min(greatest(extentBytes), ExtentFile.DATA + touchedEnd + ahead);
     }
 
@@ -411,7 +411,7 @@ final class Extent {
      *
      * @return true if the file was smaller than {@code target}
      */
-    boolean growAside(StorageFile raw, long target) throws IOException {
+    boolean preallocateStep(StorageFile raw, long target) throws IOException {
         fileLock.lock();
         try {
             boolean grows = allocated < target;
@@ -423,12 +423,12 @@ final class Extent {
     }
 
     /** Waits until a running background force has finished and recorded any failure. */
-    void awaitAside() {
-        asideLock.lock();
+    void awaitBackgroundForce() {
+        backgroundForceLock.lock();
         try {
             // Acquiring the lock is enough: its previous holder has finished.
         } finally {
-            asideLock.unlock();
+            backgroundForceLock.unlock();
         }
     }
 
@@ -446,7 +446,7 @@ final class Extent {
 
     /**
      * Returns true if the extent is unsealed, and its file is open, fully durable and unused since
-     * the last call of {@link #rest}.
+     * the last call of {@link #closeIfIdle}.
      */
     boolean isIdle() {
         return file != null
@@ -458,7 +458,7 @@ final class Extent {
     }
 
     /** Closes the file of an extent for which {@link #isIdle} is true, until it is needed again. */
-    void restGrowing() throws IOException {
+    void closeIdleActiveFile() throws IOException {
         try {
             trim();
         } finally {
@@ -471,7 +471,7 @@ final class Extent {
      * Closes the file and unloads the index of a sealed extent that was not used since the last
      * call.
      */
-    void rest() {
+    void closeIfIdle() {
         if (seal == null || used) {
             used = false;
             return;

@@ -79,16 +79,16 @@ final class ExtentCopy {
                                 + from.name.path()
                                 + "'");
             }
-            ByteBuffer bytes = Bytes.of(slice);
+            ByteBuffer bytes = SliceBytes.of(slice);
             file.file().write(bytes.duplicate(), (long) ExtentFile.DATA + to.size);
             to.add(bytes, slice.nextOffset());
             return slice.nextOffset();
-        } catch (DamagedBytes damaged) {
+        } catch (DamagedRangeException damaged) {
             return keep(damaged, end);
         }
     }
 
-    private long keep(DamagedBytes damaged, long end) throws IOException {
+    private long keep(DamagedRangeException damaged, long end) throws IOException {
         SparseIndex index = to.requireIndex();
         ByteBuffer bytes = raw(damaged.position(), damaged.nextPosition());
         index.begin(Math.max(damaged.offset(), to.endOffset), to.size);

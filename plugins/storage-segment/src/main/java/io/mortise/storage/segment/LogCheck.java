@@ -47,7 +47,7 @@ final class LogCheck {
         while (next < end) {
             try (LogSlice slice = reader.readRaw(log, next, end, STEP)) {
                 next = slice.nextOffset() > next ? slice.nextOffset() : end;
-            } catch (DamagedBytes damaged) {
+            } catch (DamagedRangeException damaged) {
                 problems.add(damaged.problem(log.id));
                 next = damaged.nextOffset() > next ? damaged.nextOffset() : end;
             } catch (IllegalStateException refused) {

@@ -180,7 +180,7 @@ final class LogCopier {
      */
     private void force(SegmentLog log, Extent extent, StorageFile file, int end)
             throws IOException {
-        extent.asideLock.lock();
+        extent.backgroundForceLock.lock();
         try {
             writeMark(log, extent, file);
             file.force();
@@ -192,7 +192,7 @@ final class LogCopier {
             log.failure = failure;
             throw failure;
         } finally {
-            extent.asideLock.unlock();
+            extent.backgroundForceLock.unlock();
         }
         log.lock.lock();
         try {

@@ -21,15 +21,15 @@ import java.util.function.Predicate;
  */
 final class LogPacker {
     /** The maximum size to which pieces are joined. A read always loads a whole piece. */
-    private static final int GREATEST_PIECE = 64 << 10;
+    private static final int MAX_PIECE_BYTES = 64 << 10;
 
     private final Packs packs;
-    private final Settings settings;
+    private final SegmentSettings settings;
     private final EngineMetrics metrics;
     private final PieceReader reader;
-    private ByteBuffer buffer = ByteBuffer.allocate(GREATEST_PIECE);
+    private ByteBuffer buffer = ByteBuffer.allocate(MAX_PIECE_BYTES);
 
-    LogPacker(Packs packs, Settings settings, EngineMetrics metrics, DamageLog damage) {
+    LogPacker(Packs packs, SegmentSettings settings, EngineMetrics metrics, DamageLog damage) {
         this.packs = packs;
         this.settings = settings;
         this.metrics = metrics;
@@ -108,7 +108,7 @@ final class LogPacker {
             boolean wanted = from.test(piece.file());
             boolean joins =
                     wanted
-                            && bytes + piece.length() <= GREATEST_PIECE
+                            && bytes + piece.length() <= MAX_PIECE_BYTES
                             && (pieces.isEmpty() || pieces.getLast().end() == piece.base());
             if (!pieces.isEmpty() && !joins) {
                 groups.add(new Group(log, overlay, log.leaderEpoch, pieces));

@@ -43,7 +43,7 @@ final class LogReader {
         }
         try {
             return read(log, offset, limit, maxBytes, true);
-        } catch (DamagedBytes damaged) {
+        } catch (DamagedRangeException damaged) {
             throw damaged.refusal();
         }
     }
@@ -67,7 +67,7 @@ final class LogReader {
     LogSlice readAny(SegmentLog log, long offset, long limit, int maxBytes) throws IOException {
         try {
             return readRaw(log, offset, limit, maxBytes);
-        } catch (DamagedBytes damaged) {
+        } catch (DamagedRangeException damaged) {
             throw damaged.refusal();
         }
     }
@@ -107,7 +107,7 @@ final class LogReader {
         OwnRange own;
         log.lock.lock();
         try {
-            log.requireThere();
+            log.requireNotDeleted();
             // Check the bounds under the lock: extents outside them may be deleted, and their files
             // must not be reopened.
             if (withinBounds && offset < log.startOffset) {
@@ -143,7 +143,7 @@ final class LogReader {
             return own != null
                     ? own(log, own, offset, limit, maxBytes)
                     : overlaid(log, pieces, epochs, offset, limit, maxBytes);
-        } catch (DamagedBytes damaged) {
+        } catch (DamagedRangeException damaged) {
             damage.refused(log.id, damaged);
             throw damaged;
         }

@@ -6,7 +6,7 @@ import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.StorageFile;
 import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.StorageProblem;
-import io.mortise.storage.segment.LogSeed.Found;
+import io.mortise.storage.segment.LogSeed.DataFrame;
 import io.mortise.storage.segment.Overlay.Piece;
 import io.mortise.storage.segment.file.BatchSearch;
 import io.mortise.storage.segment.file.BatchWalk;
@@ -36,7 +36,7 @@ import java.util.TreeSet;
  * cut on.
  */
 final class LogRecovery implements Runnable {
-    private static final int GREATEST_VIRTUAL = 64 << 20;
+    private static final int MAX_VIRTUAL_EXTENT_BYTES = 64 << 20;
 
     private final FileLayer files;
     private final LogSeed seed;
@@ -137,7 +137,7 @@ final class LogRecovery implements Runnable {
      */
     private void walk() throws IOException {
         Long base = lastFinished(seed.startOffset);
-        Map.Entry<Long, Found> frame = seed.frames.floorEntry(seed.startOffset);
+        Map.Entry<Long, DataFrame> frame = seed.frames.floorEntry(seed.startOffset);
         boolean framed = frame != null && frame.getValue().end() > seed.startOffset;
         walkFrom(base != null ? base : framed ? frame.getKey() : seed.startOffset);
         if (framed && cursor <= seed.startOffset) {
@@ -175,16 +175,16 @@ final class LogRecovery implements Runnable {
     private @Nullable StorageFile open(Name name) throws IOException {
         try {
             StorageFile opened = ExtentFile.open(files, name);
-            if (opened != null || !ExtentFile.mend(files, name)) {
+            if (opened != null || !ExtentFile.repairHeader(files, name)) {
                 return opened;
             }
         } catch (CorruptLogException corrupt) {
-            if (!ExtentFile.mend(files, name)) {
+            if (!ExtentFile.repairHeader(files, name)) {
                 throw corrupt;
             }
         }
         String problem = "the header of file '" + name.path() + "' is damaged";
-        damage.mended(name.path(), "log " + log.name() + ": " + problem);
+        damage.repaired(name.path(), "log " + log.name() + ": " + problem);
         return ExtentFile.open(files, name);
     }
 
@@ -225,7 +225,7 @@ final class LogRecovery implements Runnable {
         if (bases.remove(cursor)) {
             return enter(new Name(seed.number, cursor)) || step();
         }
-        Found frame = seed.frames.get(cursor);
+        DataFrame frame = seed.frames.get(cursor);
         if (frame != null) {
             overlay(frame, 0);
             return true;
@@ -233,7 +233,7 @@ final class LogRecovery implements Runnable {
         if (ownBatch()) {
             return true;
         }
-        Map.Entry<Long, Found> below = seed.frames.lowerEntry(cursor);
+        Map.Entry<Long, DataFrame> below = seed.frames.lowerEntry(cursor);
         if (below != null && below.getValue().end() > cursor) {
             overlay(below.getValue(), seed.lengthUpTo(below.getValue(), cursor));
             return true;
@@ -249,8 +249,8 @@ final class LogRecovery implements Runnable {
      * identifies its log. Returns true if there is such a frame.
      */
     private boolean lostFrame() throws IOException {
-        Map.Entry<Long, Found> before = seed.frames.lowerEntry(cursor);
-        Map.Entry<Long, Found> after = seed.frames.higherEntry(cursor);
+        Map.Entry<Long, DataFrame> before = seed.frames.lowerEntry(cursor);
+        Map.Entry<Long, DataFrame> after = seed.frames.higherEntry(cursor);
         for (LostFrames region : lost) {
             if (after != null
                     && region.isBefore(after.getValue())
@@ -279,7 +279,7 @@ final class LogRecovery implements Runnable {
         if (cursor < seed.startOffset || log.extents.stream().anyMatch(it -> it.hasFile)) {
             return false;
         }
-        Map.Entry<Long, Found> after = seed.frames.higherEntry(cursor);
+        Map.Entry<Long, DataFrame> after = seed.frames.higherEntry(cursor);
         if (!(after != null && wasForced(after.getValue())) && !followed()) {
             return false;
         }
@@ -295,9 +295,9 @@ final class LogRecovery implements Runnable {
             cursor = end;
         } else {
             // A single byte is not a valid batch, so reads of this range fail.
-            Found before = Objects.requireNonNull(seed.frames.lowerEntry(cursor)).getValue();
+            DataFrame before = Objects.requireNonNull(seed.frames.lowerEntry(cursor)).getValue();
             overlay(
-                    new Found(
+                    new DataFrame(
                             before.file(),
                             before.filePosition(),
                             1,
@@ -311,7 +311,7 @@ final class LogRecovery implements Runnable {
         return true;
     }
 
-    private static boolean wasForced(Found frame) {
+    private static boolean wasForced(DataFrame frame) {
         return !(frame.file() instanceof CommitFile commit)
                 || frame.filePosition() < commit.provenEnd;
     }
@@ -332,11 +332,11 @@ final class LogRecovery implements Runnable {
         if (!BatchSearch.find(walk, own, ExtentFile.DATA, from, fileEnd, cursor, below)) {
             return false;
         }
-        goOn(extent, walk.offset(), walk.position());
+        resumeAt(extent, walk.offset(), walk.position());
         return true;
     }
 
-    private void goOn(Extent extent, long offset, int position) {
+    private void resumeAt(Extent extent, long offset, int position) {
         extent.requireIndex().begin(cursor, extent.size);
         extent.size = position;
         extent.requireIndex().begin(offset, position);
@@ -385,7 +385,7 @@ final class LogRecovery implements Runnable {
         damaged(own.path(), cursor, behind);
         int position = found ? walk.position() : sizeAt(below, extent, own, end);
         fileEnd = last;
-        goOn(extent, behind, position);
+        resumeAt(extent, behind, position);
         return true;
     }
 
@@ -541,11 +541,11 @@ final class LogRecovery implements Runnable {
         }
     }
 
-    private void overlay(Found frame, int skip) {
+    private void overlay(DataFrame frame, int skip) {
         Extent extent = current;
         int length = frame.length() - skip;
-        if (extent == null || (!extent.hasFile && (long) extent.size + length > GREATEST_VIRTUAL)) {
-            leaveFileQuietly();
+        if (extent == null || (!extent.hasFile && (long) extent.size + length > MAX_VIRTUAL_EXTENT_BYTES)) {
+            requireNoOpenFile();
             extent = new Extent(seed.number, cursor);
             log.extents.add(extent);
             current = extent;
@@ -567,7 +567,7 @@ final class LogRecovery implements Runnable {
         cursor = frame.end();
     }
 
-    private void leaveFileQuietly() {
+    private void requireNoOpenFile() {
         if (file != null) {
             throw new IllegalStateException(
                     "an extent that exists only in shared files must not have an open file");

@@ -120,7 +120,7 @@ final class LogReplacement {
                 swap(log, old, merged);
             }
         }
-        var ignored = truncation.unnameReplaced(log);
+        var ignored = truncation.deleteReplacedFiles(log);
     }
 
     /**
@@ -164,7 +164,7 @@ final class LogReplacement {
         long next = from;
         while (next < to) {
             try (LogSlice slice = reader.readAny(log, next, to, STEP)) {
-                ByteBuffer bytes = Bytes.of(slice);
+                ByteBuffer bytes = SliceBytes.of(slice);
                 if (bytes.hasRemaining() && (slice.baseOffset() < from || lastOf(bytes) >= to)) {
                     throw new IllegalArgumentException(
                             "log "

@@ -27,7 +27,7 @@ final class LogSeed {
      * @param epoch the leader epoch of the last append in the frame
      * @param batchEpoch the leader epoch that all its batches share, or {@link EpochRuns#UNKNOWN}
      */
-    record Found(
+    record DataFrame(
             FrameFile file,
             long filePosition,
             int length,
@@ -55,7 +55,7 @@ final class LogSeed {
     long voidFrom = Long.MAX_VALUE;
 
     /** The log's data frames by base offset. */
-    final TreeMap<Long, Found> frames = new TreeMap<>();
+    final TreeMap<Long, DataFrame> frames = new TreeMap<>();
 
     LogSeed(long number, LogId id, long startOffset, Cut cut) {
         this.number = number;
@@ -65,8 +65,8 @@ final class LogSeed {
     }
 
     /** Adds a data frame, unless a pack holds a longer range with the same base offset. */
-    void data(Found found) {
-        Found old = frames.put(found.base, found);
+    void data(DataFrame found) {
+        DataFrame old = frames.put(found.base, found);
         if (old != null && old.file instanceof PackFile && old.end > found.end) {
             frames.put(found.base, old);
         }
@@ -77,7 +77,7 @@ final class LogSeed {
      * Records that the log was used after its truncations. This proves that they completed, because
      * a log is used only once its truncated files and their names are durable.
      */
-    void wentOn() {
+    void markTruncationComplete() {
         voidFrom = Long.MAX_VALUE;
     }
 
@@ -85,10 +85,10 @@ final class LogSeed {
     void truncate(long end) throws IOException {
         voidFrom = Math.min(voidFrom, end);
         frames.tailMap(end, true).clear();
-        for (Found found : List.copyOf(frames.values())) {
+        for (DataFrame found : List.copyOf(frames.values())) {
             if (found.end > end) {
                 frames.remove(found.base);
-                Found shorter = shortened(found, end);
+                DataFrame shorter = shortened(found, end);
                 if (shorter.length > 0) {
                     frames.put(found.base, shorter);
                 }
@@ -103,10 +103,10 @@ final class LogSeed {
      * Returns the part of a frame before offset {@code end}. A frame whose batches were replaced
      * may have no batch boundary there; the remaining part is then not used.
      */
-    private Found shortened(Found found, long end) throws IOException {
+    private DataFrame shortened(DataFrame found, long end) throws IOException {
         var walk = walkUpTo(found, end);
         int length = walk.position();
-        return new Found(
+        return new DataFrame(
                 found.file,
                 found.filePosition,
                 length,
@@ -123,7 +123,7 @@ final class LogSeed {
      */
     long framedEnd(long from, long limit) {
         long next = from;
-        for (Found found = frames.get(from);
+        for (DataFrame found = frames.get(from);
                 next < limit && found != null;
                 found = frames.get(next)) {
             next = found.end;
@@ -133,14 +133,14 @@ final class LogSeed {
 
     /** Returns the total size of the consecutive frames from offset {@code from} to {@code to}. */
     int framedBytes(long from, long to) {
-        return frames.subMap(from, to).values().stream().mapToInt(Found::length).sum();
+        return frames.subMap(from, to).values().stream().mapToInt(DataFrame::length).sum();
     }
 
     /**
      * Returns the size of the frame's batches before {@code offset}, which must be a boundary
      * between two of them.
      */
-    int lengthUpTo(Found found, long offset) throws IOException {
+    int lengthUpTo(DataFrame found, long offset) throws IOException {
         var walk = walkUpTo(found, offset);
         if (walk.offset() != offset || walk.position() == found.length) {
             throw new CorruptLogException(
@@ -160,11 +160,11 @@ final class LogSeed {
      * Returns a walk at the last batch boundary at or before {@code offset}. If that part is
      * damaged, the walk is at the next valid batch or at the end of the frame.
      */
-    private static BatchWalk walkUpTo(Found found, long offset) throws IOException {
+    private static BatchWalk walkUpTo(DataFrame found, long offset) throws IOException {
         StorageFile file = found.file.shared().file();
         var walk = new BatchWalk(file, found.filePosition, 0, found.base);
         while (walk.offset() < offset) {
-            if (!isBelieved(found, walk)) {
+            if (!isHeaderTrusted(found, walk)) {
                 passDamage(found, file, walk, offset);
             } else if (walk.lastOffset() < offset) {
                 walk.advance();
@@ -178,7 +178,7 @@ final class LogSeed {
     /**
      * Returns true if the current batch is valid, or if the data that follows confirms its header.
      */
-    private static boolean isBelieved(Found found, BatchWalk walk) throws IOException {
+    private static boolean isHeaderTrusted(DataFrame found, BatchWalk walk) throws IOException {
         if (!walk.peek(found.length)) {
             return false;
         }
@@ -194,7 +194,7 @@ final class LogSeed {
         return walk.peek(found.length) && follows;
     }
 
-    private static void passDamage(Found found, StorageFile file, BatchWalk walk, long offset)
+    private static void passDamage(DataFrame found, StorageFile file, BatchWalk walk, long offset)
             throws IOException {
         int from = walk.position() + 1;
         long bad = walk.offset();

@@ -49,7 +49,7 @@ final class LogTruncation {
 
     /** Removes the batches from {@code offset} on. */
     void cut(SegmentLog log, long offset) throws IOException {
-        boolean names = unnameReplaced(log);
+        boolean names = deleteReplacedFiles(log);
         while (log.extents.size() > 1 && log.active().baseOffset() >= offset) {
             names |= drop(log, log.extents.size() - 1);
         }
@@ -135,7 +135,7 @@ final class LogTruncation {
      *
      * @return true if any file was deleted
      */
-    boolean unnameReplaced(SegmentLog log) throws IOException {
+    boolean deleteReplacedFiles(SegmentLog log) throws IOException {
         boolean any = false;
         for (Extent extent = log.replaced.peek(); extent != null; extent = log.replaced.peek()) {
             if (extent.named) {
@@ -206,7 +206,7 @@ final class LogTruncation {
     /** Advances over batches that end at or before {@code offset}, including damaged ones. */
     private Place step(SegmentLog log, Extent extent, Place place, long offset) throws IOException {
         try (LogSlice slice = reader.readRaw(log, place.offset(), offset, STEP)) {
-            ByteBuffer bytes = Bytes.of(slice);
+            ByteBuffer bytes = SliceBytes.of(slice);
             int at = 0;
             while (at < bytes.limit() && BatchHeader.lastOffset(bytes, at) < offset) {
                 at += BatchHeader.sizeInBytes(bytes, at);
@@ -216,7 +216,7 @@ final class LogTruncation {
                             ? BatchHeader.baseOffset(bytes, at)
                             : Math.min(offset, slice.nextOffset()); // the offset may be in a gap
             return known(extent, new Place(next, place.position() + at));
-        } catch (DamagedBytes damaged) {
+        } catch (DamagedRangeException damaged) {
             return new Place(Math.min(offset, damaged.nextOffset()), damaged.nextPosition());
         }
     }

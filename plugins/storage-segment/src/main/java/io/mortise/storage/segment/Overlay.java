@@ -48,13 +48,13 @@ final class Overlay {
     }
 
     void removeFirst() {
-        pieces[head].file.letGo(pieces[head].length);
+        pieces[head].file.release(pieces[head].length);
         pieces[head++] = null;
         shrink();
     }
 
     void removeLast() {
-        pieces[--tail].file.letGo(pieces[tail].length);
+        pieces[--tail].file.release(pieces[tail].length);
         pieces[tail] = null;
         shrink();
     }
@@ -70,7 +70,7 @@ final class Overlay {
         piece.file.hold(piece.length);
         int at = head + index;
         for (int i = at; i < at + count; i++) {
-            pieces[i].file.letGo(pieces[i].length);
+            pieces[i].file.release(pieces[i].length);
         }
         pieces[at] = piece;
         System.arraycopy(pieces, at + count, pieces, at + 1, tail - at - count);

@@ -230,9 +230,9 @@ final class OwnScan {
         }
     }
 
-    private DamagedBytes corrupt(long bad, int position, Place behind) {
+    private DamagedRangeException corrupt(long bad, int position, Place behind) {
         String path = range.file().file().path();
         long filePosition = (long) ExtentFile.DATA + position;
-        return DamagedBytes.batches(log, path, filePosition, new Place(bad, position), behind);
+        return DamagedRangeException.batches(log, path, filePosition, new Place(bad, position), behind);
     }
 }

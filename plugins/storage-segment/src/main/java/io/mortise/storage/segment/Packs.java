@@ -5,7 +5,7 @@ package io.mortise.storage.segment;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.StorageProblem;
-import io.mortise.storage.segment.LogSeed.Found;
+import io.mortise.storage.segment.LogSeed.DataFrame;
 import io.mortise.storage.segment.file.Checkpoint;
 import io.mortise.storage.segment.file.Checkpoint.Packed;
 import io.mortise.storage.segment.file.EpochRuns;
@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Manages the engine's packs. A pack is deleted once no log references it and a checkpoint that
- * does not list it is durable. Guarded by the lock of {@link Background} once the engine is open.
+ * does not list it is durable. Guarded by the lock of {@link BackgroundTasks} once the engine is open.
  *
  * <p>A log treats a piece of a pack like a piece of the commit log, as an entry in its overlay, so
  * reading, truncating, replacing and copying use the same code for both. When a log gets an extent
@@ -36,7 +36,7 @@ final class Packs {
     /**
      * The maximum number of packs below half the target size. If there are more, they are merged.
      */
-    private static final int GREATEST_SMALL = 8;
+    private static final int MAX_SMALL_PACKS = 8;
 
     private final FileLayer files;
     private final RandomGenerator random;
@@ -49,7 +49,7 @@ final class Packs {
 
     private long nextNumber = 1;
 
-    Packs(FileLayer files, RandomGenerator random, Settings settings, DamageLog damage) {
+    Packs(FileLayer files, RandomGenerator random, SegmentSettings settings, DamageLog damage) {
         this.files = files;
         this.random = random;
         this.packBytes = settings.commitFileBytes();
@@ -92,12 +92,12 @@ final class Packs {
     }
 
     /** Converts a packed range from the checkpoint into a data frame. */
-    Found found(Packed packed) {
+    DataFrame found(Packed packed) {
         PackFile pack = packs.get(packed.pack());
         if (pack == null) {
             throw new IllegalStateException("pack " + packed.pack() + " is not open");
         }
-        return new Found(
+        return new DataFrame(
                 pack,
                 packed.position(),
                 packed.length(),
@@ -141,7 +141,7 @@ final class Packs {
                 packs.values().stream()
                         .filter(pack -> pack.liveBytes() > 0 && pack.bytes() < packBytes / 2)
                         .toList();
-        if (small.size() > GREATEST_SMALL) {
+        if (small.size() > MAX_SMALL_PACKS) {
             for (PackFile pack : small) {
                 if (bytes + pack.liveBytes() <= packBytes && chosen.add(pack)) {
                     bytes += pack.liveBytes();

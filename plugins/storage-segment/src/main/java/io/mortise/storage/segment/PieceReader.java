@@ -32,7 +32,7 @@ final class PieceReader {
         while (buffer.hasRemaining()) {
             buffer.put((byte) 0);
         }
-        if (!whole || !Batches.good(buffer, from, piece.base(), piece.end(), crc)) {
+        if (!whole || !BatchChecks.good(buffer, from, piece.base(), piece.end(), crc)) {
             String problem =
                     "log "
                             + log.name()

@@ -56,12 +56,12 @@ final class PieceScan {
                 : SegmentSlice.memory(base, next, copy.clear().slice(from, to - from));
     }
 
-    private void scan(Piece piece, ByteBuffer bytes, int start) throws DamagedBytes {
+    private void scan(Piece piece, ByteBuffer bytes, int start) throws DamagedRangeException {
         long expected = piece.base();
         int end = start + piece.length();
         int at = start;
         while (at < end && !done) {
-            boolean sane = Batches.sane(bytes, at, expected, piece.end());
+            boolean sane = BatchChecks.sane(bytes, at, expected, piece.end());
             if (sane && BatchHeader.lastOffset(bytes, at) >= offset && stopsBefore(bytes, at)) {
                 done = true;
             } else if (!sane || !passes(bytes, at, piece.position() + at - start)) {
@@ -79,7 +79,7 @@ final class PieceScan {
     }
 
     private boolean passes(ByteBuffer bytes, int at, int position) {
-        return Batches.passes(bytes, at, crc)
+        return BatchChecks.passes(bytes, at, crc)
                 && epochs.allow(position, BatchHeader.leaderEpoch(bytes, at));
     }
 
@@ -102,16 +102,16 @@ final class PieceScan {
      * already has batches, and throws if the requested offset is in the damaged range.
      */
     private int damaged(Piece piece, ByteBuffer bytes, int start, int at, long bad)
-            throws DamagedBytes {
+            throws DamagedRangeException {
         done = from >= 0;
         if (done) {
             return at;
         }
-        int found = Batches.find(bytes, at + 1, bad, piece.end(), crc);
+        int found = BatchChecks.find(bytes, at + 1, bad, piece.end(), crc);
         long behind = found < 0 ? piece.end() : BatchHeader.baseOffset(bytes, found);
         if (offset < behind) {
             int length = found < 0 ? piece.length() : found - start;
-            throw DamagedBytes.batches(
+            throw DamagedRangeException.batches(
                     log,
                     piece.file().shared().file().path(),
                     piece.filePosition() + at - start,

@@ -22,7 +22,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Fills files with zeros in the background, before the writer needs the space: the next commit
  * file, and the extent files of logs with large DISK rounds. One task runs at a time. It is
- * separate from {@link Background}, whose steps may take longer than the writer's remaining space
+ * separate from {@link BackgroundTasks}, whose steps may take longer than the writer's remaining space
  * lasts.
  *
  * <p>Forcing a growing file also forces its metadata, which takes about twice as long as
@@ -59,7 +59,7 @@ final class Preallocation {
             Scheduler scheduler,
             ReentrantLock roundLock,
             CommitLog commit,
-            Settings settings,
+            SegmentSettings settings,
             EngineMetrics metrics) {
         this.files = files;
         this.scheduler = scheduler;
@@ -73,7 +73,7 @@ final class Preallocation {
      * Schedules the preparation of the next commit file if it is needed. Called after writes to the
      * commit log.
      */
-    void look() {
+    void scheduleIfNeeded() {
         if (commit.nextWanted()) {
             schedule();
         }
@@ -121,7 +121,7 @@ final class Preallocation {
             long target;
             log.lock.lock();
             try {
-                if (!log.takesRoom()) {
+                if (!log.needsPreallocation()) {
                     return;
                 }
                 extent = log.active();
@@ -132,7 +132,7 @@ final class Preallocation {
             }
             try {
                 while (files.usableBytes() >= reserveBytes + MARGIN
-                        && extent.growAside(file.file(), target)) {
+                        && extent.preallocateStep(file.file(), target)) {
                     force(log, extent, file.file());
                 }
             } finally {
@@ -149,7 +149,7 @@ final class Preallocation {
     }
 
     private void force(SegmentLog log, Extent extent, StorageFile file) throws IOException {
-        extent.asideLock.lock();
+        extent.backgroundForceLock.lock();
         try {
             file.force();
             metrics.forces().add(1);
@@ -157,7 +157,7 @@ final class Preallocation {
             log.failure = failure;
             throw failure;
         } finally {
-            extent.asideLock.unlock();
+            extent.backgroundForceLock.unlock();
         }
     }
 

@@ -27,7 +27,7 @@ final class Round {
     final ReentrantLock lock;
 
     private final FileLayer files;
-    private final Settings settings;
+    private final SegmentSettings settings;
     private final EngineMetrics metrics;
     private final CommitLog commit;
     private final StagingPool pool;
@@ -67,7 +67,7 @@ final class Round {
     Round(
             ReentrantLock lock,
             FileLayer files,
-            Settings settings,
+            SegmentSettings settings,
             EngineMetrics metrics,
             CommitLog commit,
             Consumer<SegmentLog> ended,
@@ -374,7 +374,7 @@ final class Round {
         StorageFile file = shared.file();
         if (log.durability == Durability.DISK) {
             extent.allocate(file, to, log.extentBytes);
-            if (extent.cramped(log.extentBytes)) {
+            if (extent.needsPreallocation(log.extentBytes)) {
                 cramped.accept(log);
             }
         }
@@ -488,7 +488,7 @@ final class Round {
                 log.lock.unlock();
             }
             file.file().force();
-            extent.awaitAside();
+            extent.awaitBackgroundForce();
             log.requireHealthy();
             metrics.forces().add(1);
             log.lock.lock();

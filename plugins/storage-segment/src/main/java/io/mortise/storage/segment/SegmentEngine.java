@@ -31,7 +31,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The storage engine for the logs on one disk. {@link Round} implements the write path, and {@link
- * Background} the maintenance work.
+ * BackgroundTasks} the maintenance work.
  */
 final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -46,7 +46,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
     private final DamageLog damage;
     private final LogTruncation truncation;
     private final LogReplacement replacement;
-    private final Background background;
+    private final BackgroundTasks background;
     private final Preallocation ahead;
     private long nextLogNumber;
     private boolean closed;
@@ -54,7 +54,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
     private SegmentEngine(
             FileLayer files,
             Scheduler scheduler,
-            Settings settings,
+            SegmentSettings settings,
             EngineMetrics metrics,
             DamageLog damage,
             EngineRecovery recovered,
@@ -72,7 +72,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
         replacement = new LogReplacement(files, reader, truncation, roundLock);
         var packer = new LogPacker(packs, settings, metrics, damage);
         var copier = new LogCopier(files, metrics, damage, packer);
-        background = new Background(files, scheduler, settings, copier, packer, packs, this);
+        background = new BackgroundTasks(files, scheduler, settings, copier, packer, packs, this);
         ahead = new Preallocation(files, scheduler, roundLock, commit, settings, metrics);
         round =
                 new Round(
@@ -89,7 +89,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
         FileLayer files = context.files();
         Registration directoryLock = files.lock("lock");
         try {
-            var settings = Settings.of(context.config());
+            var settings = SegmentSettings.of(context.config());
             var metrics = EngineMetrics.of(context.metrics());
             var commit = new CommitLog(files, context.random(), settings, metrics);
             var damage = new DamageLog(metrics);
@@ -261,7 +261,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
     void append(SegmentLog log, int epoch, long base, long end, ByteBuffer batches)
             throws IOException {
         round.append(log, epoch, base, end, batches);
-        ahead.look(); // a large round writes before its flush
+        ahead.scheduleIfNeeded(); // a large round writes before its flush
     }
 
     @Override
@@ -273,7 +273,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
     public void force() throws IOException {
         round.force();
         background.forced(commit, round.takeOwnBytes());
-        ahead.look();
+        ahead.scheduleIfNeeded();
     }
 
     void configure(SegmentLog log, LogConfig config) throws IOException {
@@ -471,7 +471,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
                 while (!log.extents.isEmpty()) {
                     truncation.drop(log, log.extents.size() - 1);
                 }
-                var ignored = truncation.unnameReplaced(log);
+                var ignored = truncation.deleteReplacedFiles(log);
             } finally {
                 log.copyLock.unlock();
             }
@@ -489,7 +489,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
             throws IOException {
         try {
             commit.control(type, log.number, base, payload);
-            ahead.look();
+            ahead.scheduleIfNeeded();
         } catch (IOException failure) {
             log.failure = failure;
             round.failAll(failure);

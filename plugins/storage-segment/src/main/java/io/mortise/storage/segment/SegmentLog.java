@@ -192,7 +192,7 @@ final class SegmentLog {
         lock.lock();
         try {
             deleted = true;
-            letGo();
+            releaseUnrecovered();
         } finally {
             lock.unlock();
         }
@@ -226,7 +226,7 @@ final class SegmentLog {
     }
 
     /** Releases the pieces that were retained for a log that could not be recovered. */
-    void letGo() {
+    void releaseUnrecovered() {
         lock.lock();
         try {
             if (unrecovered != null) {
@@ -255,7 +255,7 @@ final class SegmentLog {
     }
 
     /** Throws if the log was deleted, as for a closed log. Called under the lock. */
-    void requireThere() {
+    void requireNotDeleted() {
         if (deleted) {
             throw new IllegalStateException("log " + name() + " was deleted");
         }
@@ -386,12 +386,12 @@ final class SegmentLog {
      * Returns true if the active extent has a file that needs more preallocated space. Called under
      * the lock.
      */
-    boolean takesRoom() {
+    boolean needsPreallocation() {
         return failure == null
                 && broken == null
                 && !deleted
                 && active().hasFile
-                && active().cramped(extentBytes);
+                && active().needsPreallocation(extentBytes);
     }
 
     /** Returns true if the active extent's file is open and has not been used recently. */
@@ -415,7 +415,7 @@ final class SegmentLog {
         lock.lock();
         try {
             if (failure == null && active().isIdle()) {
-                active().restGrowing();
+                active().closeIdleActiveFile();
             }
         } finally {
             lock.unlock();
@@ -433,7 +433,7 @@ final class SegmentLog {
         }
         lock.lock();
         try {
-            extents.forEach(Extent::rest);
+            extents.forEach(Extent::closeIfIdle);
         } finally {
             lock.unlock();
             reshapeLock.unlock();

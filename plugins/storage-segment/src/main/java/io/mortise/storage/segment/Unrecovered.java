@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.storage.segment;
 
-import io.mortise.storage.segment.LogSeed.Found;
+import io.mortise.storage.segment.LogSeed.DataFrame;
 import io.mortise.storage.segment.Overlay.Piece;
 import io.mortise.storage.segment.file.Checkpoint;
 import io.mortise.storage.segment.file.Checkpoint.Packed;
@@ -27,7 +27,7 @@ final class Unrecovered {
         this.seed = seed;
         long end = Long.MIN_VALUE;
         int position = 0;
-        for (Found found : seed.frames.values()) {
+        for (DataFrame found : seed.frames.values()) {
             if (found.end() > end) {
                 // Otherwise a pack also holds this range.
                 overlay.add(
@@ -54,7 +54,7 @@ final class Unrecovered {
         for (int i = 0; i < overlay.count(); i++) {
             Piece piece = overlay.get(i);
             again.data(
-                    new Found(
+                    new DataFrame(
                             piece.file(),
                             piece.filePosition(),
                             piece.length(),

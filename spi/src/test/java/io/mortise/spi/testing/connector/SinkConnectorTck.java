@@ -205,7 +205,7 @@ public abstract class SinkConnectorTck extends ConnectorTck {
 
     @ParameterizedTest
     @EnumSource
-    final void keepsItsGuaranteeWhenABrokerDies(Abandoned behind) throws Exception {
+    final void keepsItsGuaranteeWhenABrokerDies(CrashPoint behind) throws Exception {
         try (SinkHarness harness = harness(settings())) {
             append(harness, 0, FEW);
             SinkRun dead = harness.task();
@@ -233,15 +233,15 @@ public abstract class SinkConnectorTck extends ConnectorTck {
         }
     }
 
-    private static void abandon(SinkRun run, Abandoned behind) throws Exception {
-        if (behind == Abandoned.START) {
+    private static void abandon(SinkRun run, CrashPoint behind) throws Exception {
+        if (behind == CrashPoint.START) {
             return;
         }
         run.put(FEW);
-        if (behind != Abandoned.RECORDS) {
+        if (behind != CrashPoint.RECORDS) {
             run.flush();
         }
-        if (behind == Abandoned.COMMIT) {
+        if (behind == CrashPoint.COMMIT) {
             run.commit();
         }
     }

@@ -93,7 +93,7 @@ public final class SinkHarness extends TaskHarness {
      * Returns the positions at which delivery starts: those returned by the task if the connector
      * stores positions, and otherwise the broker's committed positions.
      */
-    Map<SinkPartition, Long> beginnings(Map<SinkPartition, Long> answered) {
+    Map<SinkPartition, Long> startPositions(Map<SinkPartition, Long> answered) {
         return connector.keepsPositions(settings()) ? answered : Map.copyOf(positions);
     }
 

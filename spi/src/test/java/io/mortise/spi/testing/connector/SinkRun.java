@@ -43,7 +43,7 @@ public final class SinkRun implements AutoCloseable {
     public Map<SinkPartition, Long> start() throws Exception {
         Map<SinkPartition, Long> answered =
                 harness.call("start", () -> task.start(harness.partitions()));
-        Map<SinkPartition, Long> from = harness.beginnings(answered);
+        Map<SinkPartition, Long> from = harness.startPositions(answered);
         next.clear();
         next.putAll(from);
         safe.clear();

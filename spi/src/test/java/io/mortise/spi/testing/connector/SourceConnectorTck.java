@@ -194,7 +194,7 @@ public abstract class SourceConnectorTck extends ConnectorTck {
 
     @ParameterizedTest
     @EnumSource
-    final void keepsItsGuaranteeWhenABrokerDies(Abandoned behind) throws Exception {
+    final void keepsItsGuaranteeWhenABrokerDies(CrashPoint behind) throws Exception {
         try (SourceHarness harness = harness(settings())) {
             try (SourceRun dead = harness.task()) {
                 begin(dead);
@@ -215,19 +215,19 @@ public abstract class SourceConnectorTck extends ConnectorTck {
         }
     }
 
-    private void abandon(SourceRun run, Abandoned behind) throws Exception {
-        if (behind == Abandoned.START) {
+    private void abandon(SourceRun run, CrashPoint behind) throws Exception {
+        if (behind == CrashPoint.START) {
             return;
         }
         List<SourceRecord> records = List.of();
         for (int i = 0; i < PATIENT_POLLS && brought(records).isEmpty(); i++) {
             records = run.poll();
         }
-        if (behind == Abandoned.RECORDS) {
+        if (behind == CrashPoint.RECORDS) {
             return;
         }
         run.commit(records);
-        if (behind == Abandoned.COMMIT) {
+        if (behind == CrashPoint.COMMIT) {
             run.committed(records);
         }
     }

@@ -22,10 +22,10 @@ import javax.management.StandardMBean;
 abstract class DefectiveConnector implements Connector {
     private static final Logger LOG = Logger.getLogger(DefectiveConnector.class.getName());
 
-    final OtherSystem system;
+    final MemoryDatabase system;
     final ConnectorDefect defect;
 
-    DefectiveConnector(OtherSystem system, ConnectorDefect defect) {
+    DefectiveConnector(MemoryDatabase system, ConnectorDefect defect) {
         this.system = system;
         this.defect = defect;
     }

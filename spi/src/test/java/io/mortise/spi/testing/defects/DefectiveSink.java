@@ -30,7 +30,7 @@ final class DefectiveSink extends DefectiveConnector implements SinkConnector {
     private static final Pattern ROW = Pattern.compile("\\{\"id\":(\\d+),.*}");
     private static final int MOST_GATHERED = 5_000;
 
-    DefectiveSink(OtherSystem system, ConnectorDefect defect) {
+    DefectiveSink(MemoryDatabase system, ConnectorDefect defect) {
         super(system, defect);
     }
 

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** Runs the sink kit on the defective sink. Only {@link ConnectorDefectsTest} runs this class. */
 class DefectiveSinkTck extends SinkConnectorTck {
-    private final OtherSystem system = new OtherSystem();
+    private final MemoryDatabase system = new MemoryDatabase();
 
     @Override
     protected SinkConnector connector() {

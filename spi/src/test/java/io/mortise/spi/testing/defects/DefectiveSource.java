@@ -23,7 +23,7 @@ final class DefectiveSource extends DefectiveConnector implements SourceConnecto
     /** The position after the last poll, used by the defect that ignores committed positions. */
     private int consumed;
 
-    DefectiveSource(OtherSystem system, ConnectorDefect defect) {
+    DefectiveSource(MemoryDatabase system, ConnectorDefect defect) {
         super(system, defect);
     }
 

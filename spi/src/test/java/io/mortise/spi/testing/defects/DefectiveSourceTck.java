@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** Runs the source kit on the defective source. Only {@link ConnectorDefectsTest} runs it. */
 final class DefectiveSourceTck extends SourceConnectorTck {
-    private final OtherSystem system = new OtherSystem();
+    private final MemoryDatabase system = new MemoryDatabase();
     private final DefectiveSource source =
             new DefectiveSource(system, ConnectorDefectsTest.defect());
 

@@ -91,7 +91,7 @@ final class ReferenceLog implements LogStorage {
         active = null;
         startOffset = manifest.startOffset();
         endOffset = Math.max(startOffset, found.isEmpty() ? 0 : found.getLast().endOffset);
-        settle();
+        rewriteUnforcedTail();
         failure = null;
         loaded = true;
     }
@@ -118,7 +118,7 @@ final class ReferenceLog implements LogStorage {
      * Rewrites the last file if it has batches after its durable end, or if the log has failed.
      * Such batches are readable but may not be on the medium, and invalid bytes may follow them.
      */
-    private void settle() throws IOException {
+    private void rewriteUnforcedTail() throws IOException {
         DataFile last = parts.isEmpty() ? null : parts.getLast();
         boolean whole = last == null || last.durableFileEnd == last.fileEnd;
         if (last != null && (!whole || failure != null)) {
@@ -279,7 +279,7 @@ final class ReferenceLog implements LogStorage {
                 return slice(part, first, offset, limit, maxBytes);
             }
         }
-        return nothing(offset, limit);
+        return emptySlice(offset, limit);
     }
 
     private LogSlice slice(DataFile part, int first, long offset, long limit, int maxBytes)
@@ -297,11 +297,11 @@ final class ReferenceLog implements LogStorage {
             next = entry.end();
         }
         return batches.isEmpty()
-                ? nothing(offset, limit)
+                ? emptySlice(offset, limit)
                 : ReferenceSlice.of(part.entries.get(first).base(), next, batches);
     }
 
-    private LogSlice nothing(long offset, long limit) {
+    private LogSlice emptySlice(long offset, long limit) {
         return ReferenceSlice.of(offset, Math.max(offset, Math.min(limit, endOffset)), List.of());
     }
 

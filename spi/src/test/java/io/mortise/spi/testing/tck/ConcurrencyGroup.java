@@ -43,7 +43,7 @@ abstract class ConcurrencyGroup extends Group {
     /**
      * Runs the work with concurrent readers, and returns the number of batches that they checked.
      */
-    private static long beside(LogStorage log, Work work) throws Exception {
+    private static long withConcurrentReaders(LogStorage log, Work work) throws Exception {
         var done = new AtomicBoolean();
         Callable<Long> reader = () -> readUntil(log, done);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -114,7 +114,7 @@ abstract class ConcurrencyGroup extends Group {
         return TestBatches.batch(base, epoch, 1, size, 1000 + base, base * 31 + epoch);
     }
 
-    private static void append(World world, LogStorage log, int epoch, int count)
+    private static void append(TestEnvironment world, LogStorage log, int epoch, int count)
             throws IOException {
         for (int i = 0; i < count; i++) {
             long base = log.endOffset();
@@ -128,14 +128,14 @@ abstract class ConcurrencyGroup extends Group {
 
     @Test
     void readersBesideTheWriterSeeWholeBatchesInOrder() throws Exception {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, strongest());
-        assertThat(beside(log, () -> append(world, log, EPOCH, 1_500))).isPositive();
+        assertThat(withConcurrentReaders(log, () -> append(world, log, EPOCH, 1_500))).isPositive();
     }
 
     @Test
     void readersBesideTruncation() throws Exception {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, strongest());
         append(world, log, EPOCH, 60);
         Work work =
@@ -145,13 +145,13 @@ abstract class ConcurrencyGroup extends Group {
                         append(world, log, epoch, 45);
                     }
                 };
-        assertThat(beside(log, work)).isPositive();
+        assertThat(withConcurrentReaders(log, work)).isPositive();
         assertThat(log.endOffset()).isEqualTo(60 + 39 * 10);
     }
 
     @Test
     void readersBesideRetention() throws Exception {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, strongest());
         append(world, log, EPOCH, 60);
         Work work =
@@ -161,13 +161,13 @@ abstract class ConcurrencyGroup extends Group {
                         log.advanceStart(log.endOffset() - 40);
                     }
                 };
-        assertThat(beside(log, work)).isPositive();
+        assertThat(withConcurrentReaders(log, work)).isPositive();
         assertThat(log.startOffset()).isEqualTo(60 + 1200 - 40);
     }
 
     @Test
     void readersBesideReplacement() throws Exception {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, strongest());
         append(world, log, EPOCH, 60);
         Work work =
@@ -177,7 +177,7 @@ abstract class ConcurrencyGroup extends Group {
                         append(world, log, EPOCH, 5);
                     }
                 };
-        assertThat(beside(log, work)).isPositive();
+        assertThat(withConcurrentReaders(log, work)).isPositive();
         assertThat(log.endOffset()).isEqualTo(60 + 39 * 5);
     }
 
@@ -195,16 +195,16 @@ abstract class ConcurrencyGroup extends Group {
 
     @Test
     void readersBesideDeletion() throws Exception {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         for (int i = 0; i < 20; i++) {
             LogStorage log = world.log(1, strongest());
             append(world, log, EPOCH, 60);
             Work work =
                     () -> {
                         log.close();
-                        world.engine().deleteLog(World.id(1));
+                        world.engine().deleteLog(TestEnvironment.id(1));
                     };
-            beside(log, work);
+            withConcurrentReaders(log, work);
             assertThat(world.engine().logs()).isEmpty();
         }
     }
@@ -215,7 +215,7 @@ abstract class ConcurrencyGroup extends Group {
         requireSimulatedFiles();
         requireFiles();
         var held = new CountDownLatch(1);
-        World world = world(1);
+        TestEnvironment world = world(1);
         var stalling = new ThreadLocal<Boolean>();
         world.harness.through(files -> new Stalling(files, stalling, held));
         world.open();
@@ -276,21 +276,21 @@ abstract class ConcurrencyGroup extends Group {
     /** Open slices must remain readable through truncation, retention and deletion of their log. */
     @Test
     void slicesOutliveWhateverComes() throws IOException {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, strongest());
         byte[] all = fill(world, log, 100, 900, 10);
-        List<LogSlice> slices = lend(log);
-        List<LogSlice> more = lend(log);
+        List<LogSlice> slices = openSlices(log);
+        List<LogSlice> more = openSlices(log);
         log.truncate(60);
         fill(world, log, 60, 900, 10);
         log.advanceStart(50);
         world.harness.scheduler().advanceNanos(100_000_000_000L);
         fill(world, log, 60, 900, 10);
-        assertThat(giveBack(slices)).isEqualTo(all);
+        assertThat(readAndClose(slices)).isEqualTo(all);
         log.close();
-        world.engine().deleteLog(World.id(1));
+        world.engine().deleteLog(TestEnvironment.id(1));
         world.harness.scheduler().advanceNanos(100_000_000_000L);
         fill(world, world.log(1, strongest()), 60, 900, 10);
-        assertThat(giveBack(more)).isEqualTo(all);
+        assertThat(readAndClose(more)).isEqualTo(all);
     }
 }

@@ -33,7 +33,7 @@ abstract class CrashGroup extends Group {
         int count;
         String last = "";
 
-        CountDown(World world, int at) {
+        CountDown(TestEnvironment world, int at) {
             this.at = at;
             world.files.faults(this::before);
         }
@@ -65,21 +65,21 @@ abstract class CrashGroup extends Group {
     }
 
     private int countAll() throws IOException {
-        World world = world(1);
+        TestEnvironment world = world(1);
         var counter = new CountDown(world, Integer.MAX_VALUE);
         new Scenario(world, strongest()).everything();
         return counter.count;
     }
 
     private void failAt(int at, String name, Survival survival) throws IOException {
-        World world = world(1);
+        TestEnvironment world = world(1);
         var scenario = new Scenario(world, Durability.DISK);
         var power = new CountDown(world, at);
         run(scenario, power);
         String when = "power failed at operation " + at + " (" + power.last + "), " + name;
         world.crash(survival);
         scenario.verify(when);
-        scenario.goOn();
+        scenario.appendAfterRecovery();
         world.crash();
         scenario.verify(when + ", after a second power loss");
         done(world);
@@ -100,14 +100,14 @@ abstract class CrashGroup extends Group {
         requireLevel(Durability.OS);
         int total = countAll();
         for (int at = 0; at < total; at++) {
-            World world = world(1);
+            TestEnvironment world = world(1);
             var scenario = new Scenario(world, Durability.OS);
             var power = new CountDown(world, at);
             run(scenario, power);
             String when = "process killed at operation " + at + " (" + power.last + ")";
             world.kill();
             scenario.verify(when);
-            scenario.goOn();
+            scenario.appendAfterRecovery();
             world.kill();
             scenario.verify(when + ", after a second kill");
             done(world);
@@ -126,7 +126,7 @@ abstract class CrashGroup extends Group {
     }
 
     private int failDuringRecovery(int seed, int at, int total) throws IOException {
-        World world = world(seed);
+        TestEnvironment world = world(seed);
         var scenario = new Scenario(world, Durability.DISK);
         scenario.unfinished();
         world.harness.crash(Survival.random(new Random(seed)));
@@ -141,7 +141,7 @@ abstract class CrashGroup extends Group {
         String when = "seed " + seed + ", recovery failed at operation " + at;
         world.crash(Survival.random(new Random(at)));
         scenario.verify(when + " (" + power.last + ")");
-        scenario.goOn();
+        scenario.appendAfterRecovery();
         world.crash();
         scenario.verify(when + ", after another power loss");
         done(world);

@@ -35,7 +35,7 @@ abstract class DamageGroup extends Group {
     /** Expected batches of each log. */
     private final List<List<byte[]>> expected = new ArrayList<>();
 
-    private World whole;
+    private TestEnvironment whole;
 
     DamageGroup(LogStorageTck kit) {
         super(kit);
@@ -64,8 +64,8 @@ abstract class DamageGroup extends Group {
     }
 
     /** Returns a new test environment with a copy of the undamaged disk. */
-    private World copy() {
-        World copy = world(2);
+    private TestEnvironment copy() {
+        TestEnvironment copy = world(2);
         copy.files.takeOver(whole.files);
         return copy;
     }
@@ -74,7 +74,7 @@ abstract class DamageGroup extends Group {
      * Opens the engine and returns true if every batch can be read. Fails the test if the engine
      * returns incorrect data or omits data without reporting it.
      */
-    private boolean serves(World world, String what) {
+    private boolean serves(TestEnvironment world, String what) {
         try {
             world.open();
         } catch (IOException refused) {
@@ -88,7 +88,7 @@ abstract class DamageGroup extends Group {
         return all;
     }
 
-    private int servedOf(World world, int number, String what) {
+    private int servedOf(TestEnvironment world, int number, String what) {
         LogStorage log;
         try {
             log = world.log(number, strongest());
@@ -111,7 +111,7 @@ abstract class DamageGroup extends Group {
         return served;
     }
 
-    private static boolean reports(World world) {
+    private static boolean reports(TestEnvironment world) {
         try {
             return world.engine() instanceof CheckableStorage able && !able.check().isEmpty();
         } catch (IOException refused) {
@@ -122,16 +122,16 @@ abstract class DamageGroup extends Group {
     /** An engine that implements {@link CheckableStorage} must report damaged batches. */
     @Test
     void aCheckFindsWhatIsDamaged() throws IOException {
-        World intact = copy().open();
+        TestEnvironment intact = copy().open();
         assumeTrue(
                 intact.engine() instanceof CheckableStorage,
                 "the engine does not implement CheckableStorage");
         assertThat(((CheckableStorage) intact.engine()).check()).isEmpty();
         for (int number = 0; number < LOGS; number++) {
-            World world = copy();
+            TestEnvironment world = copy();
             String where = find(world, expected.get(number).get(11), 70);
             world.open();
-            LogId id = World.id(number);
+            LogId id = TestEnvironment.id(number);
             assertThat(((CheckableStorage) world.engine()).check())
                     .as("problems reported by check() for log %s, damaged in %s", id, where)
                     .anyMatch(problem -> id.equals(problem.log()) && covers(problem, 11))
@@ -167,7 +167,7 @@ abstract class DamageGroup extends Group {
         for (int i = 0; i < seeds(150); i++) {
             String path = paths.get(i % paths.size());
             int position = random.nextInt(length(whole, path));
-            World world = copy();
+            TestEnvironment world = copy();
             world.files.flipBit(path, position, random.nextInt(8));
             detected +=
                     serves(world, "bit flipped at position " + position + " of " + path) ? 0 : 1;
@@ -184,7 +184,7 @@ abstract class DamageGroup extends Group {
         for (int i = 0; i < seeds(60); i++) {
             String from = paths.get(random.nextInt(paths.size()));
             String to = paths.get(i % paths.size());
-            World world = copy();
+            TestEnvironment world = copy();
             int source = random.nextInt(length(whole, from) / 512) * 512;
             int target = random.nextInt(length(whole, to) / 512) * 512;
             byte[] sector = new byte[512];
@@ -216,7 +216,7 @@ abstract class DamageGroup extends Group {
         for (int i = 0; i < seeds(60); i++) {
             String path = paths.get(i % paths.size());
             int position = random.nextInt((length(whole, path) + 511) / 512) * 512;
-            World world = copy();
+            TestEnvironment world = copy();
             world.files.damage(path, position, new byte[512]);
             serves(world, "sector zeroed at position " + position + " of " + path);
             done(world);
@@ -245,7 +245,7 @@ abstract class DamageGroup extends Group {
      * Flips a bit in byte {@code at} of every copy of a batch on the disk, and returns a
      * description of the damaged locations.
      */
-    private static String find(World world, byte[] batch, int at) throws IOException {
+    private static String find(TestEnvironment world, byte[] batch, int at) throws IOException {
         var found = new ArrayList<String>();
         for (String path : world.files.files()) {
             byte[] bytes = world.files.bytes(path);
@@ -260,14 +260,14 @@ abstract class DamageGroup extends Group {
     }
 
     private void damageOne(int number, int at) throws IOException {
-        World world = copy();
+        TestEnvironment world = copy();
         String where = find(world, expected.get(number).get(11), at);
         String what = "log " + number + ", byte " + at + " of a batch damaged in " + where;
         world.open();
         LogStorage log = world.log(number, strongest());
         assertThatThrownBy(() -> log.read(11, Long.MAX_VALUE, 1).close(), what)
                 .isInstanceOf(CorruptLogException.class)
-                .hasMessageContaining(World.id(number).toString());
+                .hasMessageContaining(TestEnvironment.id(number).toString());
         log.close();
         for (int other = 0; other < LOGS; other++) {
             int served = servedOf(world, other, what);
@@ -281,7 +281,7 @@ abstract class DamageGroup extends Group {
     @Test
     void bytesThatChangeUnderAnOpenLogAreNotServed() throws IOException {
         for (int number = 0; number < LOGS; number++) {
-            World world = copy().open();
+            TestEnvironment world = copy().open();
             byte[] batch = expected.get(number).get(11);
             LogStorage log = world.log(number, strongest());
             String what = "log " + number + ", damaged in " + find(world, batch, 70);
@@ -300,13 +300,13 @@ abstract class DamageGroup extends Group {
         List<String> made = whole.files.files().stream().filter(kit::rebuilds).toList();
         assumeFalse(made.isEmpty(), "the engine declares no file that it can rebuild");
         for (String path : made) {
-            World lost = copy();
+            TestEnvironment lost = copy();
             lost.files.delete(path);
             assertThat(serves(lost, "after deleting " + path))
                     .as("all batches must be readable after deleting " + path)
                     .isTrue();
             done(lost);
-            World torn = copy();
+            TestEnvironment torn = copy();
             torn.files.damage(path, length(torn, path) / 2, new byte[] {1, 2, 3, 4, 5});
             assertThat(serves(torn, "after damaging " + path))
                     .as("all batches must be readable after damaging " + path)
@@ -315,7 +315,7 @@ abstract class DamageGroup extends Group {
         }
     }
 
-    private static int length(World world, String path) {
+    private static int length(TestEnvironment world, String path) {
         try {
             return world.files.bytes(path).length;
         } catch (IOException absent) {

@@ -29,7 +29,7 @@ abstract class DiskGroup extends Group {
 
     @Test
     void aFullDiskRefusesServesAndRecovers() throws IOException {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, strongest());
         byte[] before = fill(world, log, 20, 900, 5);
         world.files.capacityBytes(world.files.usedBytes() + 2_000_000);
@@ -54,7 +54,7 @@ abstract class DiskGroup extends Group {
         }
     }
 
-    private static void appendUntilRefused(World world, LogStorage log) throws IOException {
+    private static void appendUntilRefused(TestEnvironment world, LogStorage log) throws IOException {
         for (int i = 0; i < 640; i++) {
             TestBatches.append(log, EPOCH, 1, 100_000, i);
             world.round();
@@ -66,7 +66,7 @@ abstract class DiskGroup extends Group {
     void theDiskMayFillUpAnywhere() throws IOException {
         requireFiles();
         for (int room = 0; room < 40_000; room += 1_700) {
-            World world = world(1).open();
+            TestEnvironment world = world(1).open();
             LogStorage log = world.log(1, strongest());
             byte[] before = fill(world, log, 20, 900, 5);
             world.files.capacityBytes(world.files.usedBytes() + room);
@@ -94,7 +94,7 @@ abstract class DiskGroup extends Group {
     void aFailedForceIsNeverAcknowledged() throws IOException {
         requireLevel(Durability.DISK);
         for (int size : new int[] {300, 90_000}) {
-            World world = world(1).open();
+            TestEnvironment world = world(1).open();
             LogStorage log = world.log(1, Durability.DISK);
             byte[] before = fill(world, log, 10, size, 2);
             TestBatches.append(log, EPOCH, 1, size, 77);
@@ -131,7 +131,7 @@ abstract class DiskGroup extends Group {
     void eachOperationMayFail() throws IOException {
         requireFiles();
         for (int at = 0; at < 10_000; at++) {
-            World world = world(1);
+            TestEnvironment world = world(1);
             var scenario = new Scenario(world, strongest());
             String[] failed = {""};
             failOnce(world, at, failed);
@@ -149,7 +149,7 @@ abstract class DiskGroup extends Group {
             world.files.faults((operation, path) -> {});
             world.kill();
             scenario.verify("operation " + at + " failed (" + failed[0] + ")");
-            scenario.goOn();
+            scenario.appendAfterRecovery();
             if (strongest() == Durability.DISK) {
                 world.crash();
             } else {
@@ -161,7 +161,7 @@ abstract class DiskGroup extends Group {
         }
     }
 
-    private static void failOnce(World world, int at, String[] failed) {
+    private static void failOnce(TestEnvironment world, int at, String[] failed) {
         int[] left = {at};
         world.files.faults(
                 (operation, path) -> {
@@ -177,7 +177,7 @@ abstract class DiskGroup extends Group {
     void aFailedLogIsOpenedAnewInTheSameEngine() throws IOException {
         requireFiles();
         for (int at = 0; at < 6; at++) {
-            World world = world(1).open();
+            TestEnvironment world = world(1).open();
             LogStorage log = world.log(1, strongest());
             LogStorage other = world.log(2, strongest());
             byte[] before = fill(world, log, 10, 900, 2);
@@ -202,7 +202,7 @@ abstract class DiskGroup extends Group {
 
     @Test
     void aSlowDiskIsOnlySlow() throws IOException {
-        World world = world(1);
+        TestEnvironment world = world(1);
         world.files.slow(world.harness.clock(), 30_000_000_000L).on(Trouble.SLOW, 300);
         world.open();
         LogStorage log = world.log(1, strongest());

@@ -21,10 +21,10 @@ import java.util.Set;
 
 /** The base class of the kit's test groups, with their shared helper methods. */
 abstract class Group {
-    static final int EPOCH = World.EPOCH;
+    static final int EPOCH = TestEnvironment.EPOCH;
 
     final LogStorageTck kit;
-    private final List<World> worlds = new ArrayList<>();
+    private final List<TestEnvironment> worlds = new ArrayList<>();
 
     Group(LogStorageTck kit) {
         this.kit = kit;
@@ -32,18 +32,18 @@ abstract class Group {
 
     @AfterEach
     final void closeWorlds() {
-        worlds.forEach(World::close);
+        worlds.forEach(TestEnvironment::close);
     }
 
     /** Creates a test environment whose engine is not yet open. It is closed after the test. */
-    final World world(long seed) {
-        var world = new World(kit, seed);
+    final TestEnvironment world(long seed) {
+        var world = new TestEnvironment(kit, seed);
         worlds.add(world);
         return world;
     }
 
     /** Closes a test environment early, for tests that create many of them. */
-    final void done(World world) {
+    final void done(TestEnvironment world) {
         world.close();
         worlds.remove(world);
     }
@@ -54,7 +54,7 @@ abstract class Group {
     }
 
     final Set<Durability> levels() {
-        try (World world = new World(kit, 0);
+        try (TestEnvironment world = new TestEnvironment(kit, 0);
                 StorageEngine engine = world.open().engine()) {
             return Set.copyOf(engine.durabilities());
         } catch (IOException failure) {
@@ -95,7 +95,7 @@ abstract class Group {
      * Appends batches of one record each, ending a round after every {@code perRound} batches and
      * after the last. Returns the bytes of all batches.
      */
-    static byte[] fill(World world, LogStorage log, int batches, int size, int perRound)
+    static byte[] fill(TestEnvironment world, LogStorage log, int batches, int size, int perRound)
             throws IOException {
         var all = new ByteArrayOutputStream();
         for (int i = 0; i < batches; i++) {
@@ -114,7 +114,7 @@ abstract class Group {
     }
 
     /** Returns open slices that together cover the whole log. The caller must close them. */
-    static List<LogSlice> lend(LogStorage log) throws IOException {
+    static List<LogSlice> openSlices(LogStorage log) throws IOException {
         var slices = new ArrayList<LogSlice>();
         for (long next = log.startOffset();
                 next < log.endOffset();
@@ -125,7 +125,7 @@ abstract class Group {
     }
 
     /** Returns the concatenated bytes of the slices, and closes the slices. */
-    static byte[] giveBack(List<LogSlice> slices) throws IOException {
+    static byte[] readAndClose(List<LogSlice> slices) throws IOException {
         var held = new ByteArrayOutputStream();
         for (LogSlice slice : slices) {
             held.writeBytes(TestBatches.bytes(slice));

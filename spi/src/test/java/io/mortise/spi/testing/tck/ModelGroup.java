@@ -21,14 +21,14 @@ abstract class ModelGroup extends Group {
         super(kit);
     }
 
-    private LogModel model(World world, long seed) {
+    private LogModel model(TestEnvironment world, long seed) {
         return new LogModel(world.harness, seed).levels(levels());
     }
 
     @Test
     void randomWorkAndLosses() throws IOException {
         for (int seed = 0; seed < seeds(20); seed++) {
-            World world = world(seed);
+            TestEnvironment world = world(seed);
             model(world, seed).run(STEPS);
             done(world);
         }
@@ -39,7 +39,7 @@ abstract class ModelGroup extends Group {
         requireSimulatedFiles();
         requireFiles();
         for (int seed = 0; seed < seeds(20); seed++) {
-            World world = world(seed);
+            TestEnvironment world = world(seed);
             model(world, seed).faulty().run(STEPS);
             done(world);
         }
@@ -50,7 +50,7 @@ abstract class ModelGroup extends Group {
         requireSimulatedFiles();
         requireFiles();
         for (int seed = 0; seed < seeds(20); seed++) {
-            World world = world(seed);
+            TestEnvironment world = world(seed);
             SimulatedFileLayer files = world.files;
             files.slow(world.harness.clock(), 5_000_000_000L);
             files.on(Trouble.SLOW, 20).on(Trouble.EARLY_WRITE_BACK, 300);

@@ -12,12 +12,12 @@ import java.io.IOException;
 /** The engine fixture for a suite that runs at a single durability level. */
 final class OneLevel {
     final Durability level;
-    private final World world;
+    private final TestEnvironment world;
     private final boolean ownFiles;
 
     OneLevel(LogStorageTck kit, Durability level) {
         this.level = level;
-        this.world = new World(kit, 1);
+        this.world = new TestEnvironment(kit, 1);
         this.ownFiles = kit.keepsOwnFiles();
     }
 

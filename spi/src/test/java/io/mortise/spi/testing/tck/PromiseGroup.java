@@ -27,7 +27,7 @@ abstract class PromiseGroup extends Group {
 
     @Test
     void refusesLevelsThatItDoesNotDeclare() throws IOException {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         assertThat(levels()).isNotEmpty().doesNotContain(Durability.NONE);
         LogStorage good = world.log(1, strongest());
         for (Durability level : Durability.values()) {
@@ -40,13 +40,13 @@ abstract class PromiseGroup extends Group {
                         .hasMessageContaining(level.toString());
             }
         }
-        assertThat(world.engine().logs()).containsExactly(World.id(1));
+        assertThat(world.engine().logs()).containsExactly(TestEnvironment.id(1));
     }
 
     @Test
     void memoryLivesAsLongAsTheEngine() throws IOException {
         requireLevel(Durability.MEMORY);
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, Durability.MEMORY);
         byte[] all = fill(world, log, 50, 900, 7);
         log.close();
@@ -56,7 +56,7 @@ abstract class PromiseGroup extends Group {
     @Test
     void whatWasFlushedOutlivesTheProcess() throws IOException {
         requireLevel(Durability.OS);
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, Durability.OS);
         byte[] all = fill(world, log, 50, 900, 7);
         byte[] last = TestBatches.append(log, EPOCH, 1, 100, 1).array();
@@ -71,7 +71,7 @@ abstract class PromiseGroup extends Group {
     @Test
     void whatWasForcedOutlivesPowerLoss() throws IOException {
         requireLevel(Durability.DISK);
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         var expected = new ArrayList<byte[]>();
         for (int i = 0; i < 10; i++) {
             LogStorage log = world.log(i, Durability.DISK);
@@ -87,7 +87,7 @@ abstract class PromiseGroup extends Group {
     @Test
     void eachForceHoldsByItself() throws IOException {
         requireLevel(Durability.DISK);
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, Durability.DISK);
         for (int i = 0; i < 30; i++) {
             TestBatches.append(log, EPOCH, 1, i * 397 % 5000, i);
@@ -102,10 +102,10 @@ abstract class PromiseGroup extends Group {
     @Test
     void whatReturnedIsDurable() throws IOException {
         requireLevel(Durability.DISK);
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         world.log(1, Durability.DISK);
         world.crash();
-        assertThat(world.engine().logs()).containsExactly(World.id(1));
+        assertThat(world.engine().logs()).containsExactly(TestEnvironment.id(1));
         LogStorage log = world.log(1, Durability.DISK);
         fill(world, log, 50, 900, 5);
         log.truncate(40);
@@ -118,7 +118,7 @@ abstract class PromiseGroup extends Group {
         assertThat(log.startOffset()).isEqualTo(17);
         assertThat(all(log)).hasSize(23 * 961);
         log.close();
-        world.engine().deleteLog(World.id(1));
+        world.engine().deleteLog(TestEnvironment.id(1));
         world.crash();
         assertThat(world.engine().logs()).isEmpty();
         assertThat(world.log(1, Durability.DISK).endOffset()).isZero();
@@ -130,8 +130,8 @@ abstract class PromiseGroup extends Group {
      */
     @Test
     void generationsOfAPartitionAreLogsOfTheirOwn() throws IOException {
-        World world = world(1).open();
-        LogId later = World.id(1).inGeneration(300);
+        TestEnvironment world = world(1).open();
+        LogId later = TestEnvironment.id(1).inGeneration(300);
         Durability level = strongest();
         fill(world, world.log(1, level), 5, 100, 7);
         var config = new LogConfig(level, 1 << 20, 5);
@@ -142,7 +142,7 @@ abstract class PromiseGroup extends Group {
         world.engine().force();
         if (level == Durability.DISK) {
             world.crash();
-            assertThat(world.engine().logs()).containsExactlyInAnyOrder(World.id(1), later);
+            assertThat(world.engine().logs()).containsExactlyInAnyOrder(TestEnvironment.id(1), later);
             second = world.engine().openLog(later, EPOCH, config);
             assertThat(world.log(1, level).endOffset()).isEqualTo(5);
         }
@@ -150,19 +150,19 @@ abstract class PromiseGroup extends Group {
         assertThat(second.endOffset()).isEqualTo(7);
         second.close();
         world.engine().deleteLog(later);
-        assertThat(world.engine().logs()).containsExactly(World.id(1));
+        assertThat(world.engine().logs()).containsExactly(TestEnvironment.id(1));
     }
 
     @Test
     void aCleanCloseKeepsAll() throws IOException {
         requireFiles();
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log =
                 world.engine()
                         .openLog(
-                                World.id(1),
+                                TestEnvironment.id(1),
                                 EPOCH,
-                                new LogConfig(strongest(), World.EXTENT_BYTES, 42));
+                                new LogConfig(strongest(), TestEnvironment.EXTENT_BYTES, 42));
         byte[] all = fill(world, log, 60, 900, 7);
         log.advanceStart(50);
         for (int i = 0; i < 3; i++) {
@@ -177,13 +177,13 @@ abstract class PromiseGroup extends Group {
     @Test
     void aLevelMayChangeOnAnOpenLog() throws IOException {
         requireLevel(Durability.DISK);
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         for (Durability first : levels()) {
             int number = first.ordinal();
             LogStorage log = world.log(number, first);
             TestBatches.append(log, EPOCH, 1, 500, 1);
             world.engine().flush();
-            log.configure(new LogConfig(Durability.DISK, World.EXTENT_BYTES, 0));
+            log.configure(new LogConfig(Durability.DISK, TestEnvironment.EXTENT_BYTES, 0));
             TestBatches.append(log, EPOCH, 1, 500, 2);
             world.round();
             world.crash();
@@ -194,7 +194,7 @@ abstract class PromiseGroup extends Group {
                                     + " loss",
                             first)
                     .isEqualTo(2);
-            log.configure(new LogConfig(first, World.EXTENT_BYTES, 0));
+            log.configure(new LogConfig(first, TestEnvironment.EXTENT_BYTES, 0));
             TestBatches.append(log, EPOCH, 1, 500, 3);
             world.round();
             world.crash();
@@ -204,7 +204,7 @@ abstract class PromiseGroup extends Group {
 
     @Test
     void anExtentSizeMayChangeOnAnOpenLog() throws IOException {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, strongest());
         fill(world, log, 30, 900, 5);
         int small = log.extents().size();
@@ -218,7 +218,7 @@ abstract class PromiseGroup extends Group {
 
     @Test
     void clocksMayJump() throws IOException {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, strongest());
         long[] jumps = {86_400_000L * 365, -86_400_000L * 730, 1, -1, 86_400_000L * 3650};
         for (long jump : jumps) {

@@ -25,7 +25,7 @@ abstract class ResourceGroup extends Group {
     @Test
     void manyLogsNeedFewFiles() throws IOException {
         int count = Boolean.getBoolean("mortise.deep") ? 10_000 : 1_000;
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         var logs = new ArrayList<LogStorage>();
         for (int i = 0; i < count; i++) {
             logs.add(world.log(i, strongest()));
@@ -51,11 +51,11 @@ abstract class ResourceGroup extends Group {
     @Test
     void openFilesAreBounded() throws IOException {
         requireFiles();
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, strongest());
         fill(world, log, 200, 9_000, 5);
         for (int i = 0; i < 5; i++) {
-            giveBack(lend(log));
+            readAndClose(openSlices(log));
             world.harness.scheduler().advanceNanos(60_000_000_000L);
         }
         int extents = log.extents().size();
@@ -65,15 +65,15 @@ abstract class ResourceGroup extends Group {
 
     @Test
     void slicesGiveBackWhatTheyHeld() throws IOException {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         LogStorage log = world.log(1, strongest());
         fill(world, log, 40, 3_000, 5);
-        giveBack(lend(log));
+        readAndClose(openSlices(log));
         int files = world.files.openFiles();
         Map<String, Double> gauges = world.harness.metrics().values();
         var slices = new ArrayList<LogSlice>();
         for (int i = 0; i < 50; i++) {
-            slices.addAll(lend(log));
+            slices.addAll(openSlices(log));
         }
         slices.forEach(LogSlice::close);
         assertThat(world.files.openFiles())
@@ -86,16 +86,16 @@ abstract class ResourceGroup extends Group {
 
     @Test
     void whatIsDroppedIsFreed() throws IOException {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         for (int i = 0; i < 60; i++) {
             LogStorage log = world.log(1, strongest());
             byte[] all = fill(world, log, 10, 50_000, 5);
-            List<LogSlice> slices = lend(log);
+            List<LogSlice> slices = openSlices(log);
             log.advanceStart(5);
             log.truncate(8);
             log.close();
-            world.engine().deleteLog(World.id(1));
-            assertThat(giveBack(slices)).isEqualTo(all);
+            world.engine().deleteLog(TestEnvironment.id(1));
+            assertThat(readAndClose(slices)).isEqualTo(all);
             world.harness.scheduler().advanceNanos(60_000_000_000L);
         }
         assertThat(world.files.usedBytes())
@@ -106,11 +106,11 @@ abstract class ResourceGroup extends Group {
 
     @Test
     void aClosedEngineHoldsNothing() throws IOException {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         for (int i = 0; i < 5; i++) {
             fill(world, world.log(i, strongest()), 20, 9_000, 5);
         }
-        List<LogSlice> slices = lend(world.log(9, strongest()));
+        List<LogSlice> slices = openSlices(world.log(9, strongest()));
         assertThat(slices).isEmpty();
         world.engine().close();
         assertThat(world.files.openFiles()).as("open files after closing the engine").isZero();
@@ -122,7 +122,7 @@ abstract class ResourceGroup extends Group {
 
     @Test
     void metricsMove() throws IOException {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         Map<String, Double> before = world.harness.metrics().values();
         assertThat(before.keySet()).isNotEmpty().allMatch(name -> name.startsWith("mortise_"));
         fill(world, world.log(1, strongest()), 20, 9_000, 5);

@@ -52,7 +52,7 @@ final class Scenario {
         }
     }
 
-    private final World world;
+    private final TestEnvironment world;
     private final Durability level;
     private final Map<Integer, State> states = new TreeMap<>();
     private final Map<Integer, State> instead = new TreeMap<>();
@@ -60,7 +60,7 @@ final class Scenario {
     private long appended;
     private String doing = "opening the engine";
 
-    Scenario(World world, Durability level) {
+    Scenario(TestEnvironment world, Durability level) {
         this.world = world;
         this.level = level;
     }
@@ -81,7 +81,7 @@ final class Scenario {
         append(1, 3, 30_000);
         append(2, 1, 10);
         round();
-        aside();
+        runBackgroundTasks();
         append(1, 1, 300);
         truncate(2, 5);
         append(2, 2, 900);
@@ -101,7 +101,7 @@ final class Scenario {
         replace(3, 0, 1);
         round();
         replace(1, 6, 16);
-        aside();
+        runBackgroundTasks();
         append(3, 1, 100);
         closeEngine();
     }
@@ -119,7 +119,7 @@ final class Scenario {
             append(2, 1, 9_000);
             round();
         }
-        aside();
+        runBackgroundTasks();
         append(1, 1, 30_000);
         truncate(2, 2);
         append(2, 1, 100);
@@ -171,7 +171,7 @@ final class Scenario {
         batches.add(new Batch(before.end, end, bytes));
         states.put(log, new State(true, before.start, batches, end, before.promised));
         storage(log)
-                .append(World.EPOCH, before.end, end, ByteBuffer.wrap(bytes).asReadOnlyBuffer());
+                .append(TestEnvironment.EPOCH, before.end, end, ByteBuffer.wrap(bytes).asReadOnlyBuffer());
     }
 
     void flush() throws IOException {
@@ -193,7 +193,7 @@ final class Scenario {
         states.replaceAll((log, state) -> state.promising(state.end));
     }
 
-    void aside() {
+    void runBackgroundTasks() {
         doing = "background work";
         world.harness.scheduler().advanceNanos(60_000_000_000L);
     }
@@ -219,7 +219,7 @@ final class Scenario {
         doing = "deletion of log " + log;
         storage(log).close();
         open.remove(log);
-        change(log, State.ABSENT, () -> world.engine().deleteLog(World.id(log)));
+        change(log, State.ABSENT, () -> world.engine().deleteLog(TestEnvironment.id(log)));
     }
 
     /**
@@ -255,7 +255,7 @@ final class Scenario {
     }
 
     private byte[] bytes(long base, int records, int size) {
-        return TestBatches.batch(base, World.EPOCH, records, size, 1000 + base, ++appended).array();
+        return TestBatches.batch(base, TestEnvironment.EPOCH, records, size, 1000 + base, ++appended).array();
     }
 
     void closeEngine() throws IOException {
@@ -274,7 +274,7 @@ final class Scenario {
     void verify(String when) throws IOException {
         open.clear();
         for (int log = 1; log <= 3; log++) {
-            boolean present = world.engine().logs().contains(World.id(log));
+            boolean present = world.engine().logs().contains(TestEnvironment.id(log));
             var wrong = new ArrayList<String>();
             if (present) {
                 open.put(log, world.log(log, level));
@@ -301,7 +301,7 @@ final class Scenario {
     /**
      * Appends one more batch to each open log and ends the round, so that the batch must survive.
      */
-    void goOn() throws IOException {
+    void appendAfterRecovery() throws IOException {
         for (int log : List.copyOf(open.keySet())) {
             append(log, 1, 600);
         }

@@ -73,12 +73,12 @@ abstract class TornTailGroup extends Group {
     }
 
     private void check(Before before, Sectors kept) throws IOException {
-        World world = world(1).open();
+        TestEnvironment world = world(1).open();
         var scenario = new Scenario(world, Durability.DISK);
         before.run(scenario);
         world.crash(kept);
         scenario.verify("unforced data kept: " + kept.name);
-        scenario.goOn();
+        scenario.appendAfterRecovery();
         world.crash();
         scenario.verify("unforced data kept: " + kept.name + ", after a second power loss");
         done(world);

@@ -72,7 +72,7 @@ abstract class UnloadGroup extends Group {
     @Test
     void itsClassLoaderCanGo() throws Exception {
         onThreadOfItsOwn(this::useOnce);
-        assertThat(whatKeepsIt())
+        assertThat(pathToLoader())
                 .as("reference path that keeps the class loader of the closed engine alive")
                 .isNull();
     }
@@ -82,7 +82,7 @@ abstract class UnloadGroup extends Group {
      * Retries while the root is a JNI global, because the JIT compiler holds such references to the
      * classes that it is compiling.
      */
-    private static @Nullable String whatKeepsIt() throws Exception {
+    private static @Nullable String pathToLoader() throws Exception {
         String path = HeapDump.pathToObjectOf(Loader.class.getName());
         for (int i = 0; i < LOOKS && path != null && path.startsWith("JNI global"); i++) {
             TimeUnit.SECONDS.sleep(1);
@@ -120,7 +120,7 @@ abstract class UnloadGroup extends Group {
         for (int i = 0; i < 2; i++) {
             try (StorageEngine engine = harness.open()) {
                 LogStorage log =
-                        engine.openLog(World.id(1), EPOCH, new LogConfig(strongest(), 10_000, 0));
+                        engine.openLog(TestEnvironment.id(1), EPOCH, new LogConfig(strongest(), 10_000, 0));
                 TestBatches.append(log, EPOCH, 1, 50_000, 1);
                 engine.flush();
                 engine.force();

@@ -21,7 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class CallbackDispatcher implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(CallbackDispatcher.class);
-    private static final int LANES_PER_TURN = 256;
+    private static final int QUEUES_PER_TASK = 256;
 
     private final WeakReference<Executor> executor;
     private final ReentrantLock lock = new ReentrantLock();
@@ -34,11 +34,11 @@ public final class CallbackDispatcher implements Runnable {
         this.executor = new WeakReference<>(executor);
     }
 
-    boolean tellsOn(Executor other) {
+    boolean usesExecutor(Executor other) {
         return executor.refersTo(other);
     }
 
-    boolean forgotten() {
+    boolean isExecutorCollected() {
         return executor.refersTo(null);
     }
 
@@ -46,13 +46,13 @@ public final class CallbackDispatcher implements Runnable {
      * Registers a queue that has callbacks ready. The caller holds the lock of the queue's
      * partition, and must call {@link #fire} after releasing it.
      */
-    void add(CallbackQueue lane) {
+    void add(CallbackQueue queue) {
         lock.lock();
         try {
-            if (!lane.queued) {
-                lane.queued = true;
-                ready.add(lane);
-                running = lane.executor();
+            if (!queue.queued) {
+                queue.queued = true;
+                ready.add(queue);
+                running = queue.executor();
             }
         } finally {
             lock.unlock();
@@ -89,8 +89,8 @@ public final class CallbackDispatcher implements Runnable {
     private void abandon() {
         lock.lock();
         try {
-            for (CallbackQueue lane : ready) {
-                lane.queued = false;
+            for (CallbackQueue queue : ready) {
+                queue.queued = false;
             }
             ready.clear();
             scheduled = false;
@@ -103,23 +103,23 @@ public final class CallbackDispatcher implements Runnable {
     /** Runs the callbacks that are ready. Called on the executor. */
     @Override
     public void run() {
-        for (int i = 0; i < LANES_PER_TURN; i++) {
-            CallbackQueue lane = next();
-            if (lane == null) {
+        for (int i = 0; i < QUEUES_PER_TASK; i++) {
+            CallbackQueue queue = next();
+            if (queue == null) {
                 return;
             }
-            tellSome(lane);
+            runReadyCallbacks(queue);
         }
-        goOnLater();
+        reschedule();
     }
 
-    private void tellSome(CallbackQueue lane) {
-        lane.owner.drain(lane, batch);
+    private void runReadyCallbacks(CallbackQueue queue) {
+        queue.owner.drain(queue, batch);
         boolean more = batch.full();
-        tell();
+        runCallbacks();
         batch.clear();
         if (more) {
-            lane.owner.reschedule(lane);
+            queue.owner.reschedule(queue);
         }
     }
 
@@ -127,7 +127,7 @@ public final class CallbackDispatcher implements Runnable {
      * Continues in a new task. Callbacks may append and cause further callbacks, which would
      * otherwise starve the executor's other tasks.
      */
-    private void goOnLater() {
+    private void reschedule() {
         Executor target = running();
         if (target == null || !ForeignExecutors.on(target, this)) {
             abandon();
@@ -146,10 +146,10 @@ public final class CallbackDispatcher implements Runnable {
     private @Nullable CallbackQueue next() {
         lock.lock();
         try {
-            CallbackQueue lane = ready.poll();
-            if (lane != null) {
-                lane.queued = false;
-                return lane;
+            CallbackQueue queue = ready.poll();
+            if (queue != null) {
+                queue.queued = false;
+                return queue;
             }
             scheduled = false;
             running = null;
@@ -159,7 +159,7 @@ public final class CallbackDispatcher implements Runnable {
         }
     }
 
-    private void tell() {
+    private void runCallbacks() {
         for (int i = 0; i < batch.size(); i++) {
             try {
                 batch.callback(i).completed(batch.refusal(i));

@@ -19,9 +19,9 @@ public final class CallbackDispatchers {
      * partition has no callback queue for the executor yet.
      */
     synchronized CallbackDispatcher of(Executor executor) {
-        dispatchers.removeIf(CallbackDispatcher::forgotten);
+        dispatchers.removeIf(CallbackDispatcher::isExecutorCollected);
         for (CallbackDispatcher dispatcher : dispatchers) {
-            if (dispatcher.tellsOn(executor)) {
+            if (dispatcher.usesExecutor(executor)) {
                 return dispatcher;
             }
         }

@@ -16,11 +16,11 @@ import java.util.concurrent.Executor;
  * partition's lock.
  */
 public final class CallbackQueues {
-    private static final int FEW = 8;
+    private static final int PRUNE_THRESHOLD = 8;
 
     private final CallbackQueue.Owner owner;
     private final CallbackDispatchers dispatchers;
-    private CallbackQueue[] lanes = {};
+    private CallbackQueue[] queues = {};
 
     public CallbackQueues(CallbackQueue.Owner owner, CallbackDispatchers dispatchers) {
         this.owner = owner;
@@ -29,24 +29,24 @@ public final class CallbackQueues {
 
     /** Adds a callback and returns its queue. */
     public CallbackQueue add(Executor executor, long endOffset, AckLevel level, AppendCallback callback) {
-        CallbackQueue lane = of(executor);
-        lane.add(executor, endOffset, level, callback);
-        return lane;
+        CallbackQueue queue = of(executor);
+        queue.add(executor, endOffset, level, callback);
+        return queue;
     }
 
     private CallbackQueue of(Executor executor) {
-        for (CallbackQueue lane : lanes) {
-            if (lane.dispatcher.tellsOn(executor)) {
-                return lane;
+        for (CallbackQueue queue : queues) {
+            if (queue.dispatcher.usesExecutor(executor)) {
+                return queue;
             }
         }
-        if (lanes.length >= FEW) {
-            lanes = Arrays.stream(lanes).filter(it -> !it.isEmpty()).toArray(CallbackQueue[]::new);
+        if (queues.length >= PRUNE_THRESHOLD) {
+            queues = Arrays.stream(queues).filter(it -> !it.isEmpty()).toArray(CallbackQueue[]::new);
         }
-        var lane = new CallbackQueue(owner, dispatchers.of(executor));
-        lanes = Arrays.copyOf(lanes, lanes.length + 1);
-        lanes[lanes.length - 1] = lane;
-        return lane;
+        var queue = new CallbackQueue(owner, dispatchers.of(executor));
+        queues = Arrays.copyOf(queues, queues.length + 1);
+        queues[queues.length - 1] = queue;
+        return queue;
     }
 
     /**
@@ -54,8 +54,8 @@ public final class CallbackQueues {
      * to {@code touched}.
      */
     public void scheduleReady(long writtenOffset, long durableOffset, List<CallbackDispatcher> touched) {
-        for (CallbackQueue lane : lanes) {
-            CallbackDispatcher dispatcher = lane.scheduleIfReady(writtenOffset, durableOffset);
+        for (CallbackQueue queue : queues) {
+            CallbackDispatcher dispatcher = queue.scheduleIfReady(writtenOffset, durableOffset);
             if (dispatcher != null && !touched.contains(dispatcher)) {
                 touched.add(dispatcher);
             }
@@ -67,13 +67,13 @@ public final class CallbackQueues {
      * callbacks ready.
      */
     public void fail(Refusal why, long writtenOffset, long durableOffset) {
-        for (CallbackQueue lane : lanes) {
-            lane.fail(why, writtenOffset, durableOffset);
+        for (CallbackQueue queue : queues) {
+            queue.fail(why, writtenOffset, durableOffset);
         }
     }
 
     /** Removes all queues. Call {@link #scheduleReady} first, so that their callbacks still run. */
     public void clear() {
-        lanes = new CallbackQueue[0];
+        queues = new CallbackQueue[0];
     }
 }

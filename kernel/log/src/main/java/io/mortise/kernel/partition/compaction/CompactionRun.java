@@ -12,7 +12,7 @@ import io.mortise.kernel.partition.read.SliceBytes;
 import io.mortise.kernel.compaction.BatchFilter;
 import io.mortise.kernel.compaction.KeyOffsets;
 import io.mortise.kernel.compaction.KeyScan;
-import io.mortise.kernel.compaction.TransactionTrail;
+import io.mortise.kernel.compaction.TransactionTracker;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.LogExtent;
 import io.mortise.spi.storage.LogSlice;
@@ -94,42 +94,42 @@ final class CompactionRun {
      */
     CompactionPoint compact(CompactionPlan plan, long deleteRetentionMillis) throws IOException {
         long start = log.logStartOffset();
-        takeIn(plan);
+        collectKeys(plan);
         long end = Math.max(plan.dirtyFrom(), keys.latestOffset() + 1);
-        keys.reached(end - 1);
+        keys.markScanned(end - 1);
         var terms =
-                new BatchFilter.Terms(
+                new BatchFilter.Parameters(
                         keys,
                         log.lastBatches(),
                         end,
                         log.cachedFrom(),
                         nowMillis,
                         deleteRetentionMillis);
-        var filter = new BatchFilter(terms, trail(start, end), allocator(), mostDecompressed());
+        var filter = new BatchFilter(terms, trail(start, end), allocator(), maxDecompressedBytes());
         walk(start, end, (batches, at) -> judge(filter, batches, at, start));
         replace();
         return new CompactionPoint(start, end, leftBytes, filter.lastHorizonMillis());
     }
 
-    private void takeIn(CompactionPlan plan) throws IOException {
+    private void collectKeys(CompactionPlan plan) throws IOException {
         long begin = plan.dirtyFrom();
         var scan =
-                new KeyScan(keys, trail(begin, plan.end()), begin, allocator(), mostDecompressed());
+                new KeyScan(keys, trail(begin, plan.end()), begin, allocator(), maxDecompressedBytes());
         boolean all = walk(begin, plan.end(), (batches, at) -> scan.add(batch(batches, at), 0));
         if (all) {
-            keys.reached(plan.end() - 1);
+            keys.markScanned(plan.end() - 1);
         }
     }
 
-    private TransactionTrail trail(long begin, long end) {
-        return new TransactionTrail(log.abortedTransactions(begin, end));
+    private TransactionTracker trail(long begin, long end) {
+        return new TransactionTracker(log.abortedTransactions(begin, end));
     }
 
     private ByteBufAllocator allocator() {
         return context.memory().allocator();
     }
 
-    private int mostDecompressed() {
+    private int maxDecompressedBytes() {
         return context.options().maxDecompressedBytes();
     }
 
@@ -154,7 +154,7 @@ final class CompactionRun {
             from = base;
         }
         readBytes += size;
-        BatchFilter.Outcome outcome = filter.judge(batch(batches, at), 0);
+        BatchFilter.Outcome outcome = filter.filter(batch(batches, at), 0);
         if (filter.emptyTransaction()) {
             emptied.add(base);
         }
@@ -208,7 +208,7 @@ final class CompactionRun {
     }
 
     /** Visits the batches of an offset range. Returns false if {@code look} stopped early. */
-    private boolean walk(long begin, long end, Look look) throws IOException {
+    private boolean walk(long begin, long end, BatchVisitor look) throws IOException {
         long next = begin;
         while (next < end) {
             try (LogSlice slice = storage.read(next, end, READ_BYTES)) {
@@ -226,11 +226,11 @@ final class CompactionRun {
         return true;
     }
 
-    private static boolean walk(ByteBuffer batches, Look look) throws IOException {
+    private static boolean walk(ByteBuffer batches, BatchVisitor look) throws IOException {
         int at = batches.position();
         while (at < batches.limit()) {
             int size = BatchHeader.sizeInBytes(batches, at);
-            if (!look.goOn(batches, at)) {
+            if (!look.visit(batches, at)) {
                 return false;
             }
             at += size;
@@ -238,7 +238,7 @@ final class CompactionRun {
         return true;
     }
 
-    private interface Look {
-        boolean goOn(ByteBuffer batches, int at) throws IOException;
+    private interface BatchVisitor {
+        boolean visit(ByteBuffer batches, int at) throws IOException;
     }
 }

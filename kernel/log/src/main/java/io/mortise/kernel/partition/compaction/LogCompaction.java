@@ -103,7 +103,7 @@ public final class LogCompaction {
                     CompactionPlan.of(storage.extents(), now, settings, stable, nowMillis);
             return due(plan, now, settings, storage, nowMillis) ? plan : null;
         } catch (IOException | RuntimeException e) {
-            gaveUp(storage, e);
+            onFailure(storage, e);
             return null;
         }
     }
@@ -143,7 +143,7 @@ public final class LogCompaction {
      * Runs a planned compaction.
      *
      * @return false if the compaction must wait for the state file; see {@link
-     *     LogControl#keepState}
+     *     LogControl#snapshotUpTo}
      */
     public boolean run(CompactionPlan plan, long nowMillis) {
         CompactionSettings settings = log.info().settings().compact();
@@ -151,7 +151,7 @@ public final class LogCompaction {
         if (settings == null || storage == null) {
             return true;
         }
-        CompactionPlan known = plan.upTo(control.keepState(plan.end()));
+        CompactionPlan known = plan.upTo(control.snapshotUpTo(plan.end()));
         if (known == null) {
             return false;
         }
@@ -166,7 +166,7 @@ public final class LogCompaction {
                             () -> log.invalidateCache(storage, reached.end()),
                             TimeUnit.MILLISECONDS.toNanos(graceMillis));
         } catch (IOException | RuntimeException e) {
-            gaveUp(storage, e);
+            onFailure(storage, e);
         }
         return true;
     }
@@ -177,7 +177,7 @@ public final class LogCompaction {
         context.metrics().compactions.add(1);
     }
 
-    private synchronized void gaveUp(LogStorage storage, Exception why) {
+    private synchronized void onFailure(LogStorage storage, Exception why) {
         if (storage.equals(log.storage())) {
             failed = storage;
             LOG.error(

@@ -38,10 +38,10 @@ import java.util.concurrent.locks.LockSupport;
 public final class EngineWriter implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(EngineWriter.class);
 
-    private static final long REST_NANOS = 1_000_000;
+    private static final long BATCHING_DELAY_NANOS = 1_000_000;
 
     /**
-     * The maximum batching delay as a multiple of {@link #REST_NANOS}. It is small enough to have
+     * The maximum batching delay as a multiple of {@link #BATCHING_DELAY_NANOS}. It is small enough to have
      * little effect on message latency.
      */
     private static final int MOST_RESTS = 4;
@@ -90,7 +90,7 @@ public final class EngineWriter implements Runnable {
         this.directory = directory;
         this.directories = context.directories();
         this.clock = context.clock();
-        this.rest = new BatchingDelay(clock, REST_NANOS, MOST_RESTS);
+        this.rest = new BatchingDelay(clock, BATCHING_DELAY_NANOS, MOST_RESTS);
         this.memory = context.memory();
         this.disk = new DiskGuard(engineName, engine, directory.path(), context);
         this.unwrittenBound = context.options().unwrittenBytes();
@@ -220,7 +220,7 @@ public final class EngineWriter implements Runnable {
             try {
                 if (!runOnce()) {
                     sleep();
-                } else if (rest.isWorth(records)) {
+                } else if (rest.shouldPause(records)) {
                     rest.run();
                 }
             } catch (RuntimeException | Error e) {
@@ -341,7 +341,7 @@ public final class EngineWriter implements Runnable {
             run.log().flushed(run, touched);
         }
         writtenBytes.add(bytes);
-        tell();
+        fireCallbacks();
         return bytes;
     }
 
@@ -358,7 +358,7 @@ public final class EngineWriter implements Runnable {
                 run.log().forced(run, touched);
             }
         }
-        tell();
+        fireCallbacks();
     }
 
     private boolean asksForDisk() {
@@ -370,7 +370,7 @@ public final class EngineWriter implements Runnable {
         return false;
     }
 
-    private void tell() {
+    private void fireCallbacks() {
         for (int i = 0; i < touched.size(); i++) {
             touched.get(i).fire();
         }
@@ -391,7 +391,7 @@ public final class EngineWriter implements Runnable {
             runs.get(i).log().roundFailed(touched);
         }
         directories.suspect(directory);
-        tell();
+        fireCallbacks();
     }
 
     private void finishDetachments() {
@@ -419,7 +419,7 @@ public final class EngineWriter implements Runnable {
                     engineName,
                     e);
             log.roundFailed(touched);
-            tell();
+            fireCallbacks();
         }
     }
 

@@ -351,7 +351,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
 
     private void startAt(long end, PartitionState recovered) {
         discardUnwritten(unavailable);
-        state.become(recovered);
+        state.restore(recovered);
         staleBelow = 0;
         logEnd = end;
         writtenOffset = end;
@@ -603,7 +603,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         lock.lock();
         try {
             succeededBefore = roundSucceeded;
-            state.damage();
+            state.invalidate();
             if (phase == Phase.LEADING) {
                 phase = Phase.RECOVERING;
                 unavailable = why;
@@ -671,7 +671,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         boolean offsetsLow;
         lock.lock();
         try {
-            snapshotDue = state.pictureDue(highWatermark);
+            snapshotDue = state.isSnapshotDue(highWatermark);
             offsetsLow = !reserving && logEnd > offsetBound - RESERVED_OFFSETS / 2;
             reserving |= offsetsLow;
         } finally {
@@ -724,7 +724,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     public boolean evict(RingChunk chunk) {
         lock.lock();
         try {
-            return ring.giveUp(chunk);
+            return ring.evict(chunk);
         } finally {
             lock.unlock();
         }
@@ -732,12 +732,12 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
 
     /** Requests a snapshot, which {@link #takeSnapshot} returns once its batches are durable. */
     public void requestSnapshot() {
-        update(state::wantPicture);
+        update(state::requestSnapshot);
     }
 
-    /** Returns a snapshot for the state file, or null. See {@link LogState#picture}. */
+    /** Returns a snapshot for the state file, or null. See {@link LogState#takeSnapshot}. */
     public byte @Nullable [] takeSnapshot(boolean last) {
-        return locked(() -> state.picture(last, logEnd, highWatermark));
+        return locked(() -> state.takeSnapshot(last, logEnd, highWatermark));
     }
 
     /** Records the bytes replayed at opening, which the next opening would have to replay again. */

@@ -36,7 +36,7 @@ public final class Sequencer {
     private final boolean holdsClientRecords;
     private final Refusal ringFull;
     private final Refusal writerBehind;
-    private final Refusal offsetsSpent;
+    private final Refusal offsetsExhausted;
     private final BatchStamp stamp = new BatchStamp();
 
     Sequencer(PartitionInfo log, PartitionContext context, Ring ring, LogState state) {
@@ -53,7 +53,7 @@ public final class Sequencer {
                         "the limit of "
                                 + options.unwrittenBytes()
                                 + " bytes waiting to be written is reached. Try again");
-        this.offsetsSpent =
+        this.offsetsExhausted =
                 busy("more offsets must be reserved before appends can continue. Try again");
     }
 
@@ -101,9 +101,9 @@ public final class Sequencer {
             EngineWriter target,
             Placement into) {
         if (AppendCheck.produced(batches, batches.readerIndex())) {
-            Verdict verdict = judge(batches, marker);
+            Verdict verdict = validate(batches, marker);
             if (verdict != Verdict.IN_ORDER) {
-                return judged(verdict, batches, into);
+                return handleUnexpectedSequence(verdict, batches, into);
             }
             Refusal refusal = marker == null ? admitProducer(batches) : null;
             if (refusal != null) {
@@ -118,7 +118,7 @@ public final class Sequencer {
         }
         if (logEnd + batches.readableBytes() > offsetBound) {
             // The byte count is an upper bound on the number of offsets that the batches need.
-            return into.refused(offsetsSpent);
+            return into.refused(offsetsExhausted);
         }
         RingChunk chunk = ring.reserve(batches.readableBytes(), logEnd);
         return chunk == null
@@ -137,17 +137,17 @@ public final class Sequencer {
         return addsState ? context.budget().get().admit("another idempotent producer") : null;
     }
 
-    private Verdict judge(ByteBuf batch, @Nullable MarkerAppend marker) {
+    private Verdict validate(ByteBuf batch, @Nullable MarkerAppend marker) {
         return marker == null
-                ? state.judge(batch, batch.readerIndex())
-                : state.judge(marker.marker(), marker.transactionVersion());
+                ? state.validate(batch, batch.readerIndex())
+                : state.validate(marker.marker(), marker.transactionVersion());
     }
 
     /**
      * Handles a batch that is not its producer's next. A duplicate gets its original offsets, and
      * any other batch is refused.
      */
-    private boolean judged(Verdict verdict, ByteBuf batch, Placement into) {
+    private boolean handleUnexpectedSequence(Verdict verdict, ByteBuf batch, Placement into) {
         if (verdict != Verdict.DUPLICATE) {
             String message = log.label() + ": " + describe(batch, batch.readerIndex());
             return into.refused(new Refusal(verdict.reason(), message));

@@ -126,7 +126,7 @@ public final class GenerationChain implements LogStorage, ImmediateReads {
         LogStorage log = now[last].log;
         long from = Math.max(offset, log.startOffset());
         return from > offset && from >= limit
-                ? new Nothing(offset, Math.max(offset, limit))
+                ? new EmptySlice(offset, Math.max(offset, limit))
                 : log.read(from, limit, maxBytes);
     }
 
@@ -263,7 +263,7 @@ public final class GenerationChain implements LogStorage, ImmediateReads {
     }
 
     /** An empty slice for an offset gap between two generations. */
-    private record Nothing(long baseOffset, long nextOffset) implements LogSlice {
+    private record EmptySlice(long baseOffset, long nextOffset) implements LogSlice {
         @Override
         public int sizeInBytes() {
             return 0;

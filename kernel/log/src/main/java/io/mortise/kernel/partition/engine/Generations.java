@@ -135,7 +135,7 @@ public final class Generations {
         return found;
     }
 
-    private static boolean forgets(HostedEngine hosted) {
+    private static boolean isNonPersistent(HostedEngine hosted) {
         Set<Durability> given = hosted.engine().durabilities();
         return !given.contains(Durability.OS) && !given.contains(Durability.DISK);
     }
@@ -144,7 +144,7 @@ public final class Generations {
      * Returns true if {@code active} is not the partition's first generation. Offsets must then
      * continue across restarts even if its engine loses all data.
      */
-    private boolean chained(Generation active) {
+    private boolean isLaterGeneration(Generation active) {
         return active.number() != PartitionSettings.first(log.topic(), id.partition()).number();
     }
 
@@ -152,7 +152,7 @@ public final class Generations {
 
     /** Opens the logs of all remaining generations. */
     public GenerationChain open(PartitionSettings settings, int epoch) throws IOException {
-        deleteDoomed();
+        deletePending();
         List<Link> links = new ArrayList<>();
         try {
             openOlder(settings, epoch, links);
@@ -173,13 +173,13 @@ public final class Generations {
             if (hosted.engine().logs().contains(id.inGeneration(one.number()))) {
                 links.add(openLog(hosted, one, settings, epoch));
             } else {
-                reportLost(one, forgets(hosted));
+                reportLost(one, isNonPersistent(hosted));
                 lost.add(one);
             }
         }
         if (!lost.isEmpty()) {
             save(known.without(lost));
-            deleteDoomed();
+            deletePending();
         }
     }
 
@@ -197,7 +197,7 @@ public final class Generations {
     private Link openActive(PartitionSettings settings, int epoch) throws IOException {
         GenerationList known = list();
         HostedEngine hosted = engine(known.active().engine());
-        boolean forgetful = forgets(hosted) && chained(known.active());
+        boolean forgetful = isNonPersistent(hosted) && isLaterGeneration(known.active());
         LogId logId = id.inGeneration(known.active().number());
         if (forgetful && !hosted.engine().logs().contains(logId)) {
             known = known.restartedAt(Math.max(known.active().startOffset(), known.reserved()));
@@ -266,7 +266,7 @@ public final class Generations {
         hosted.engine().deleteLog(name(hosted, next));
         Link link = openLog(hosted, next, settings, epoch);
         try {
-            save(forgets(hosted) ? longer.withReserved(start) : longer);
+            save(isNonPersistent(hosted) ? longer.withReserved(start) : longer);
         } catch (IOException | RuntimeException e) {
             closeQuietly(link);
             throw e;
@@ -296,10 +296,10 @@ public final class Generations {
         save(list().without(gone.stream().map(Link::generation).toList()));
         chain.remove(gone);
         gone.forEach(this::closeQuietly);
-        deleteDoomed();
+        deletePending();
     }
 
-    private void deleteDoomed() throws IOException {
+    private void deletePending() throws IOException {
         GenerationList known = list();
         List<Generation> left = new ArrayList<>();
         for (Generation one : known.doomed()) {
@@ -336,7 +336,7 @@ public final class Generations {
      */
     public long reserve(GenerationChain chain, long end) throws IOException {
         Link active = chain.active();
-        if (!forgets(active.engine()) || !chained(active.generation())) {
+        if (!isNonPersistent(active.engine()) || !isLaterGeneration(active.generation())) {
             return Long.MAX_VALUE;
         }
         GenerationList known = list();
@@ -347,9 +347,9 @@ public final class Generations {
     }
 
     /** Records the final end offset at close, which releases the reserved offsets above it. */
-    public void ended(GenerationChain chain, long end) throws IOException {
+    public void saveEndOffset(GenerationChain chain, long end) throws IOException {
         Link active = chain.active();
-        if (forgets(active.engine()) && chained(active.generation())) {
+        if (isNonPersistent(active.engine()) && isLaterGeneration(active.generation())) {
             save(list().withReserved(end));
         }
     }

@@ -76,11 +76,11 @@ public final class HostedEngines {
     }
 
     /**
-     * Opens an engine in the data directory. {@link #bringUp} opens it in the other directories.
+     * Opens an engine in the data directory. {@link #openIn} opens it in the other directories.
      *
      * @throws IllegalStateException if an engine with the same name is already running
      */
-    public HostedEngine offer(StorageEngineProvider provider, StorageContexts contexts)
+    public HostedEngine register(StorageEngineProvider provider, StorageContexts contexts)
             throws IOException {
         var offer = new Offer(provider, contexts);
         changing.lock();
@@ -101,7 +101,7 @@ public final class HostedEngines {
      * Opens each disk-based engine that is not open in the directory, and returns the new
      * instances.
      */
-    public List<HostedEngine> bringUp(LogDirectory directory) throws IOException {
+    public List<HostedEngine> openIn(LogDirectory directory) throws IOException {
         List<HostedEngine> came = new ArrayList<>();
         changing.lock();
         try {
@@ -142,7 +142,7 @@ public final class HostedEngines {
 
     /**
      * Unregisters an engine and returns its instances, which keep running until they are passed to
-     * {@link #leave}.
+     * {@link #closeInstance}.
      */
     public List<HostedEngine> withdraw(String engine) {
         changing.lock();
@@ -157,7 +157,7 @@ public final class HostedEngines {
     }
 
     /** Stops the writer and closes the engine of an instance that has no open logs. */
-    public static void leave(HostedEngine hosted) {
+    public static void closeInstance(HostedEngine hosted) {
         hosted.writer().stop();
         close(hosted.name(), hosted.engine());
     }
@@ -196,7 +196,7 @@ public final class HostedEngines {
     }
 
     /** Returns the instances of all engines in a directory. */
-    public List<HostedEngine> over(LogDirectory directory) {
+    public List<HostedEngine> inDirectory(LogDirectory directory) {
         return open.values().stream()
                 .filter(it -> Objects.equals(it.directory(), directory))
                 .toList();
@@ -208,6 +208,6 @@ public final class HostedEngines {
 
     /** Returns the instances in the data directory, one for each engine. */
     public Collection<HostedEngine> primaries() {
-        return over(context.directories().primary());
+        return inDirectory(context.directories().primary());
     }
 }

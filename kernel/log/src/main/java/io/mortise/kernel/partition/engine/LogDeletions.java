@@ -54,7 +54,7 @@ public final class LogDeletions {
             HostedEngine primary = engines.primary(engine);
             boolean nowhere = primary != null && !primary.onDisk();
             String noted = nowhere ? LogDirectory.PRIMARY : location.directoryId();
-            String at = noted == null ? placements.noted(log.logId()) : noted;
+            String at = noted == null ? placements.recordedDirectory(log.logId()) : noted;
             waiting.put(id, new Doomed(engine, at));
             HostedEngine hosted = engines.find(engine, at);
             if (hosted != null && waiting.remove(id, Doomed.of(hosted))) {

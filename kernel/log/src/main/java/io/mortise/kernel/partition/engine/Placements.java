@@ -56,7 +56,7 @@ public final class Placements {
             return at == null ? LogDirectory.PRIMARY : at;
         }
         boolean internal = log.topic().internal();
-        at = remembered(id, of);
+        at = findExisting(id, of);
         if (at != null) {
             count(at, internal ? 0 : 1);
         } else {
@@ -112,7 +112,7 @@ public final class Placements {
      * Returns the directory id recorded for a partition, or else that of the directory in which its
      * log is found. Returns null if the partition is new.
      */
-    private @Nullable String remembered(LogId id, List<Generation> of) throws IOException {
+    private @Nullable String findExisting(LogId id, List<Generation> of) throws IOException {
         PlaceFile file = file(id);
         String noted = file.read();
         if (noted != null) {
@@ -156,7 +156,7 @@ public final class Placements {
     }
 
     /** Returns the directory id recorded for a partition, even if its engine is not running. */
-    String noted(LogId id) throws IOException {
+    String recordedDirectory(LogId id) throws IOException {
         String at = known.get(id);
         if (at == null && !context.directories().onlyPrimary()) {
             at = file(id).read();

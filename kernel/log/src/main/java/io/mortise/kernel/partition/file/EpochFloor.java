@@ -57,7 +57,7 @@ public final class EpochFloor {
      * @throws IOException if the files are damaged, have a newer version, or cannot be read or
      *     written
      */
-    public synchronized int reach(int least) throws IOException {
+    public synchronized int reserveAtLeast(int least) throws IOException {
         if (floor < 0) {
             highest = stored();
             floor = highest + 1;

@@ -34,7 +34,7 @@ final class EngineChange {
     private final Generations generations;
 
     /** Guarded by the lock of {@link LogControl}. */
-    private @Nullable CompletableFuture<Void> underWay;
+    private @Nullable CompletableFuture<Void> inProgress;
 
     EngineChange(LogStateMachine log, PartitionContext context, LogControl control) {
         this.log = log;
@@ -47,8 +47,8 @@ final class EngineChange {
      * Returns a future that completes when the current move succeeds or is abandoned, or null if no
      * move is in progress.
      */
-    @Nullable CompletableFuture<Void> underWay() {
-        return underWay;
+    @Nullable CompletableFuture<Void> inProgress() {
+        return inProgress;
     }
 
     /**
@@ -60,29 +60,29 @@ final class EngineChange {
         if (from == null) {
             return; // the log is being closed or reopened
         }
-        underWay = new CompletableFuture<>();
+        inProgress = new CompletableFuture<>();
         try {
             Durability strongest = Collections.max(levels(open));
             open.configure(log.info().settings().logConfig(strongest, 0));
             from.detach(log, strongest == Durability.DISK)
                     .thenRunAsync(
-                            () -> control.runExclusively(() -> moveOn(open)),
+                            () -> control.runExclusively(() -> completeMove(open)),
                             context.scheduler()::execute);
         } catch (IOException | RuntimeException e) {
-            stay(open, e);
+            abortMove(open, e);
         }
     }
 
-    private void moveOn(GenerationChain open) {
+    private void completeMove(GenerationChain open) {
         try {
             PartitionSettings settings = PartitionSettings.of(log.info().topic());
             if (!log.isLeading()) {
-                goOnWith(open); // the log is being closed or will be reopened
+                resumeOnCurrentEngine(open); // the log is being closed or will be reopened
                 return;
             }
             if (!open.equals(control.storage())) {
-                settle(); // the log has been reopened in the meantime
-                control.follow();
+                finish(); // the log has been reopened in the meantime
+                control.applySettings();
                 return;
             }
             if (Generations.behind(open, settings)) {
@@ -92,10 +92,10 @@ final class EngineChange {
                 generations.drop(open, open.startOffset());
             }
             log.resume(open.active().engine().writer());
-            settle();
-            control.follow();
+            finish();
+            control.applySettings();
         } catch (IOException | RuntimeException e) {
-            stay(open, e);
+            abortMove(open, e);
         }
     }
 
@@ -104,13 +104,13 @@ final class EngineChange {
      * which may have changed during the move. Otherwise appends would be acknowledged with a
      * durability that they do not have.
      */
-    private void goOnWith(GenerationChain open) {
+    private void resumeOnCurrentEngine(GenerationChain open) {
         PartitionSettings settings = PartitionSettings.of(log.info().topic());
-        if (levels(open).contains(settings.durability()) && follows(open, settings)) {
+        if (levels(open).contains(settings.durability()) && restoreDurability(open, settings)) {
             log.info().configure(settings);
             log.resume(open.active().engine().writer());
         }
-        settle();
+        finish();
     }
 
     /**
@@ -118,7 +118,7 @@ final class EngineChange {
      * level, a round that is never forced would never complete. Returns false if the reset failed
      * and the log is reopened instead.
      */
-    private boolean follows(GenerationChain open, PartitionSettings settings) {
+    private boolean restoreDurability(GenerationChain open, PartitionSettings settings) {
         try {
             open.configure(settings.logConfig(settings.durability(), 0));
             return true;
@@ -138,9 +138,9 @@ final class EngineChange {
         return open.active().engine().engine().durabilities();
     }
 
-    private void settle() {
-        CompletableFuture<Void> done = underWay;
-        underWay = null;
+    private void finish() {
+        CompletableFuture<Void> done = inProgress;
+        inProgress = null;
         if (done != null) {
             done.complete(null);
         }
@@ -150,14 +150,14 @@ final class EngineChange {
      * Handles a failed move. The partition continues on the old engine until the next attempt if
      * that is safe, and is reopened otherwise.
      */
-    private void stay(GenerationChain open, Exception cause) {
+    private void abortMove(GenerationChain open, Exception cause) {
         LOG.error("Cannot move {} to its new storage engine; the move will be retried", log, cause);
         if (generations.known()) {
-            goOnWith(open);
-            context.scheduler().schedule(control::followLater, control.longestDelayNanos());
+            resumeOnCurrentEngine(open);
+            context.scheduler().schedule(control::lockAndApplySettings, control.longestDelayNanos());
         } else {
             // Do not write the held appends to a log in which a restart might not find them.
-            settle();
+            finish();
             log.storageFailed(
                     open,
                     new IOException(

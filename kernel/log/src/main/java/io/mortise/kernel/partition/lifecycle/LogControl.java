@@ -55,8 +55,8 @@ public final class LogControl {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(LogControl.class);
-    private static final int LONGEST_DELAY = 100;
-    private static final long PLACING_NANOS = 5_000_000_000L;
+    private static final int MAX_BACKOFF_FACTOR = 100;
+    private static final long PLACEMENT_RETRY_NANOS = 5_000_000_000L;
 
     private final LogStateMachine log;
     private final Listener listener;
@@ -135,7 +135,7 @@ public final class LogControl {
                 return;
             }
             if (opening) {
-                follow();
+                applySettings();
                 return;
             }
             log.info().configure(PartitionSettings.of(log.info().topic()));
@@ -151,7 +151,7 @@ public final class LogControl {
         } catch (IOException e) {
             LOG.error("Cannot determine which directory stores {}; retrying", log, e);
             log.awaitOpening(cannotOpen(Reason.STORAGE_UNAVAILABLE, e));
-            context.scheduler().schedule(this::open, PLACING_NANOS);
+            context.scheduler().schedule(this::open, PLACEMENT_RETRY_NANOS);
         } finally {
             lock.unlock();
         }
@@ -167,7 +167,7 @@ public final class LogControl {
                 openNow(epoch);
                 tries = 0;
                 listener.leadershipWon();
-                follow();
+                applySettings();
             }
         } catch (IOException | RuntimeException e) {
             openLater(epoch, e);
@@ -217,7 +217,7 @@ public final class LogControl {
             log.offsetsReserved(generations.reserve(opened, opened.endOffset()));
             EngineWriter writer = opened.active().engine().writer();
             boolean moves = Generations.behind(opened, settings);
-            log.lead(writer, opened, state, context.epochs().reach(least), moves);
+            log.lead(writer, opened, state, context.epochs().reserveAtLeast(least), moves);
             log.replayed(replay.bytes());
         } catch (IOException | RuntimeException e) {
             storage = null;
@@ -272,7 +272,7 @@ public final class LogControl {
                     cause);
         }
         log.withoutStorage(cannotOpen(reason, cause));
-        context.scheduler().schedule(() -> again(epoch), delayNanos(tries));
+        context.scheduler().schedule(() -> retryOpen(epoch), delayNanos(tries));
     }
 
     private Refusal cannotOpen(Reason reason, Exception cause) {
@@ -292,16 +292,16 @@ public final class LogControl {
     }
 
     private long delayNanos(int failed) {
-        long factor = Math.min(LONGEST_DELAY, 1L << Math.min(failed - 1, 30));
+        long factor = Math.min(MAX_BACKOFF_FACTOR, 1L << Math.min(failed - 1, 30));
         return context.options().reopenDelayNanos() * factor;
     }
 
     /** Returns the maximum retry delay, which is used for operations that are not urgent. */
     long longestDelayNanos() {
-        return delayNanos(LONGEST_DELAY);
+        return delayNanos(MAX_BACKOFF_FACTOR);
     }
 
-    private void again(int epoch) {
+    private void retryOpen(int epoch) {
         lock.lock();
         try {
             tryOpen(epoch);
@@ -333,7 +333,7 @@ public final class LogControl {
             if (failures == 1) {
                 tryOpen(next);
             } else {
-                context.scheduler().schedule(() -> again(next), delayNanos(failures - 1));
+                context.scheduler().schedule(() -> retryOpen(next), delayNanos(failures - 1));
             }
         } finally {
             lock.unlock();
@@ -366,7 +366,7 @@ public final class LogControl {
             Refusal why, @Nullable EngineWriter settled, boolean mayWait) {
         lock.lock();
         try {
-            CompletableFuture<Void> first = change.underWay();
+            CompletableFuture<Void> first = change.inProgress();
             if (first != null) {
                 return first.thenCompose(_ -> close(why));
             }
@@ -390,7 +390,7 @@ public final class LogControl {
         GenerationChain open = storage;
         if (open != null) {
             write(log.takeSnapshot(true));
-            noteEnd(open);
+            saveEndOffset(open);
         }
         if (opening) {
             listener.leadershipLost(why);
@@ -400,9 +400,9 @@ public final class LogControl {
         opening = false;
     }
 
-    private void noteEnd(GenerationChain open) {
+    private void saveEndOffset(GenerationChain open) {
         try {
-            generations.ended(open, log.logEndOffset());
+            generations.saveEndOffset(open, log.logEndOffset());
         } catch (IOException e) {
             LOG.warn(
                     "Cannot save the end offset of {}; its offsets will have a gap after it"
@@ -467,7 +467,7 @@ public final class LogControl {
      * @return the offset of the state file, which is below {@code wanted} until a newer snapshot is
      *     durable
      */
-    public long keepState(long wanted) {
+    public long snapshotUpTo(long wanted) {
         lock.lock();
         try {
             if (stateFile.offset() < wanted) {
@@ -523,10 +523,10 @@ public final class LogControl {
      * Applies the topic's current settings, starting an engine change if needed. The caller must
      * hold the lock.
      */
-    void follow() {
+    void applySettings() {
         PartitionSettings settings = PartitionSettings.of(log.info().topic());
         GenerationChain open = storage;
-        if (open == null || change.underWay() != null) {
+        if (open == null || change.inProgress() != null) {
             // Both an opening and an engine change apply the current settings when they finish.
             return;
         }
@@ -546,12 +546,12 @@ public final class LogControl {
         }
     }
 
-    /** Takes the lock and calls {@link #follow}, unless the log has been closed. */
-    void followLater() {
+    /** Takes the lock and calls {@link #applySettings}, unless the log has been closed. */
+    void lockAndApplySettings() {
         lock.lock();
         try {
             if (opening) {
-                follow();
+                applySettings();
             }
         } finally {
             lock.unlock();

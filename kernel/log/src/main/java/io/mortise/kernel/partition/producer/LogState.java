@@ -43,9 +43,9 @@ public final class LogState {
     }
 
     /** Replaces the state with the one recovered from the log. */
-    public void become(PartitionState found) {
+    public void restore(PartitionState found) {
         if (damaged) {
-            found.producers().expectAgain(known.producers(), found.offset());
+            found.producers().restoreExpectedSequences(known.producers(), found.offset());
         }
         known = found;
     }
@@ -59,21 +59,21 @@ public final class LogState {
     }
 
     /** Marks the state as unreliable, so that no snapshot of it is written. */
-    public void damage() {
+    public void invalidate() {
         damaged = true;
         snapshot = null;
         bytesSinceSnapshot = 0;
     }
 
     /** Validates a transaction marker against the state of its producer. */
-    public Verdict judge(TransactionMarker marker, int transactionVersion) {
-        return known.producers().judge(marker, transactionVersion);
+    public Verdict validate(TransactionMarker marker, int transactionVersion) {
+        return known.producers().validate(marker, transactionVersion);
     }
 
     /** Validates the idempotent batch at {@code at} against the state of its producer. */
-    public Verdict judge(ByteBuf batch, int at) {
+    public Verdict validate(ByteBuf batch, int at) {
         return known.producers()
-                .judge(
+                .validate(
                         batch.getLong(at + BatchHeader.PRODUCER_ID),
                         batch.getShort(at + BatchHeader.PRODUCER_EPOCH),
                         batch.getInt(at + BatchHeader.BASE_SEQUENCE),
@@ -129,13 +129,13 @@ public final class LogState {
         boolean forgot = known.transactions().forget(markerOffsets);
         if (forgot && snapshot != null) {
             snapshot = null; // the pending snapshot still contains these transactions
-            wantPicture();
+            requestSnapshot();
         }
         return forgot;
     }
 
     /** Makes a snapshot due immediately. */
-    public void wantPicture() {
+    public void requestSnapshot() {
         bytesSinceSnapshot = Math.max(bytesSinceSnapshot, snapshotBytes);
     }
 
@@ -179,8 +179,8 @@ public final class LogState {
         return known.epochs().endOf(epoch, logEndOffset);
     }
 
-    /** Returns true if {@link #picture} may return a snapshot. */
-    public boolean pictureDue(long durableOffset) {
+    /** Returns true if {@link #takeSnapshot} may return a snapshot. */
+    public boolean isSnapshotDue(long durableOffset) {
         return snapshot == null
                 ? bytesSinceSnapshot >= snapshotBytes
                 : snapshotOffset <= durableOffset;
@@ -192,7 +192,7 @@ public final class LogState {
      *
      * @param last true if the log is about to be closed
      */
-    public byte @Nullable [] picture(boolean last, long endOffset, long durableOffset) {
+    public byte @Nullable [] takeSnapshot(boolean last, long endOffset, long durableOffset) {
         if (damaged) {
             return null;
         }

@@ -62,7 +62,7 @@ public final class ProducerStates {
      * producer may start at any sequence number, because its state may have expired or the topic
      * may have been recreated.
      */
-    public Verdict judge(
+    public Verdict validate(
             long producerId,
             short epoch,
             int firstSequence,
@@ -78,7 +78,7 @@ public final class ProducerStates {
     }
 
     /** Validates a transaction marker without changing the producer's state. */
-    Verdict judge(TransactionMarker marker, int transactionVersion) {
+    Verdict validate(TransactionMarker marker, int transactionVersion) {
         ProducerState state = producers.get(marker.producerId());
         return state == null
                 ? Verdict.IN_ORDER
@@ -164,7 +164,7 @@ public final class ProducerStates {
      * @param before the producer states before the failure
      * @param end the end offset of the log after the failure
      */
-    void expectAgain(ProducerStates before, long end) {
+    void restoreExpectedSequences(ProducerStates before, long end) {
         before.each(
                 (id, lost) -> {
                     ProducerState expected = lost.withoutBatchesFrom(end);

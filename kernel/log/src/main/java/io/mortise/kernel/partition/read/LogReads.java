@@ -55,11 +55,11 @@ public final class LogReads {
             ready = readIfReady(offset, maxBytes, visibility);
         }
         if (ready != null) {
-            tell(executor, callback, ready, null);
+            complete(executor, callback, ready, null);
             return;
         }
         context.scheduler()
-                .execute(() -> readAside(offset, maxBytes, visibility, executor, callback));
+                .execute(() -> readBlocking(offset, maxBytes, visibility, executor, callback));
     }
 
     /** Returns the batches if the engine can provide them without blocking, and null otherwise. */
@@ -74,7 +74,7 @@ public final class LogReads {
         return slice == null ? null : new StoredBatches(slice, context.memory().allocator());
     }
 
-    private void readAside(
+    private void readBlocking(
             long offset,
             int maxBytes,
             Visibility visibility,
@@ -89,7 +89,7 @@ public final class LogReads {
         } catch (RuntimeException e) {
             refusal = unexpected(e);
         }
-        tell(executor, callback, batches, refusal);
+        complete(executor, callback, batches, refusal);
     }
 
     private Refusal unexpected(RuntimeException e) {
@@ -100,7 +100,7 @@ public final class LogReads {
                         + " cannot be read because of an internal error. See the broker's log");
     }
 
-    private void tell(
+    private void complete(
             Executor executor,
             ReadCallback callback,
             @Nullable FetchedBatches batches,
@@ -228,7 +228,7 @@ public final class LogReads {
                         () -> {
                             var search = new TimestampSearch(log, this, context);
                             Refusal refusal = ask(search, question);
-                            tell(executor, callback, search, refusal);
+                            complete(executor, callback, search, refusal);
                         });
     }
 
@@ -247,7 +247,7 @@ public final class LogReads {
         }
     }
 
-    private static void tell(
+    private static void complete(
             Executor executor,
             TimestampCallback callback,
             TimestampSearch search,

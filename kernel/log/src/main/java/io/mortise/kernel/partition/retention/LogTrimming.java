@@ -50,7 +50,7 @@ public final class LogTrimming {
             PartitionContext context) {
         this.log = log;
         this.control = control;
-        this.holds = new RetentionHolds(partition, context, this::letGo);
+        this.holds = new RetentionHolds(partition, context, this::deleteExpired);
         this.id = log.info().logId();
     }
 
@@ -136,7 +136,7 @@ public final class LogTrimming {
             // The start offset may have advanced even if the call failed.
             log.startAdvanced(open.startOffset());
         }
-        holds.passed(offset);
+        holds.onStartAdvanced(offset);
         return null;
     }
 
@@ -144,7 +144,7 @@ public final class LogTrimming {
      * Applies the topic's retention, and asks rescuing holds to copy the records that they need.
      */
     public void retain(long nowMillis) {
-        long wanted = letGo(nowMillis);
+        long wanted = deleteExpired(nowMillis);
         if (wanted > log.logStartOffset()) {
             holds.rescue(wanted);
         }
@@ -154,7 +154,7 @@ public final class LogTrimming {
      * Deletes the expired records that no hold protects. Returns the start offset that retention
      * would choose without holds, or -1 if retention does not apply.
      */
-    long letGo(long nowMillis) {
+    long deleteExpired(long nowMillis) {
         LogStorage open = log.storage();
         PartitionSettings settings = log.info().settings();
         if (open == null || !settings.delete()) {

@@ -64,7 +64,7 @@ final class OverdueRecords {
             overdueEnd = start;
             retentionMillis = settings.retentionMillis();
             oldestMillis = -1;
-            look(storage, settings, end, nowMillis);
+            scan(storage, settings, end, nowMillis);
             if (oldestMillis < 0) {
                 undated(settings, end, nowMillis);
             }
@@ -79,11 +79,11 @@ final class OverdueRecords {
 
     private static boolean overdue(
             long timestampMillis, PartitionSettings settings, long nowMillis) {
-        return settings.credible(timestampMillis, nowMillis)
+        return settings.isValidTimestamp(timestampMillis, nowMillis)
                 && nowMillis - timestampMillis > settings.retentionMillis();
     }
 
-    private void look(LogStorage storage, PartitionSettings settings, long end, long nowMillis)
+    private void scan(LogStorage storage, PartitionSettings settings, long end, long nowMillis)
             throws IOException {
         long next = overdueFrom;
         for (LogExtent extent : storage.extents()) {
@@ -93,7 +93,7 @@ final class OverdueRecords {
             }
             if (overdue(extent.maxTimestampMillis(), settings, nowMillis)) {
                 overdueEnd = to;
-            } else if (lookInside(storage, settings, next, to, nowMillis)) {
+            } else if (scanRange(storage, settings, next, to, nowMillis)) {
                 return;
             }
             next = to;
@@ -101,7 +101,7 @@ final class OverdueRecords {
     }
 
     /** Scans the batches of an offset range. Returns true if it finds one that must be retained. */
-    private boolean lookInside(
+    private boolean scanRange(
             LogStorage storage, PartitionSettings settings, long from, long to, long nowMillis)
             throws IOException {
         long next = from;
@@ -110,7 +110,7 @@ final class OverdueRecords {
         while (next < to) {
             try (LogSlice slice = storage.read(next, to, bytes)) {
                 for (LogSlice.Part part : slice.parts()) {
-                    if (lookAt(SliceBytes.of(part), settings, nowMillis)) {
+                    if (scanBatches(SliceBytes.of(part), settings, nowMillis)) {
                         return true;
                     }
                 }
@@ -124,7 +124,7 @@ final class OverdueRecords {
         return false;
     }
 
-    private boolean lookAt(ByteBuffer batches, PartitionSettings settings, long nowMillis) {
+    private boolean scanBatches(ByteBuffer batches, PartitionSettings settings, long nowMillis) {
         int at = batches.position();
         while (at < batches.limit()) {
             long timestamp = BatchHeader.maxTimestamp(batches, at);
@@ -133,7 +133,7 @@ final class OverdueRecords {
                     first
                             ? due(timestamp, settings, nowMillis)
                             : overdue(timestamp, settings, nowMillis);
-            if (settings.credible(timestamp, nowMillis)) {
+            if (settings.isValidTimestamp(timestamp, nowMillis)) {
                 if (!goes) {
                     oldestMillis = timestamp;
                     return true;

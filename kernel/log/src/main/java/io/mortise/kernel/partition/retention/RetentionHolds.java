@@ -38,8 +38,8 @@ public final class RetentionHolds {
     private final PartitionMetrics metrics;
     private final List<Hold> holds = new CopyOnWriteArrayList<>();
 
-    /** The number of open registrations from {@link #stay}. */
-    private final AtomicInteger staying = new AtomicInteger();
+    /** The number of open registrations from {@link #suspendRescues}. */
+    private final AtomicInteger rescueSuspensions = new AtomicInteger();
 
     RetentionHolds(Partition partition, PartitionContext context, LongConsumer retention) {
         this.retention = retention;
@@ -59,8 +59,8 @@ public final class RetentionHolds {
      * Suspends rescues until the returned registration is closed. If a rescue is in progress, the
      * partition is also pinned at its current start offset.
      */
-    public Registration stay() {
-        staying.incrementAndGet();
+    public Registration suspendRescues() {
+        rescueSuspensions.incrementAndGet();
         boolean moving = holds.stream().anyMatch(hold -> hold.rescuing.get());
         RetentionHold kept =
                 add(
@@ -71,14 +71,14 @@ public final class RetentionHolds {
         return () -> {
             if (once.compareAndSet(false, true)) {
                 kept.close();
-                staying.decrementAndGet();
+                rescueSuspensions.decrementAndGet();
             }
         };
     }
 
     /** Returns true if a backup or a pinning hold needs the records below an offset in place. */
     public boolean pinsBelow(long offset) {
-        return staying.get() > 0
+        return rescueSuspensions.get() > 0
                 || holds.stream()
                         .anyMatch(
                                 hold ->
@@ -111,13 +111,13 @@ public final class RetentionHolds {
     }
 
     /** Advances the holds that the new start offset has overtaken and notifies their holders. */
-    public void passed(long offset) {
+    public void onStartAdvanced(long offset) {
         for (Hold hold : holds) {
             long needed = hold.needed.get();
             if (needed < offset) {
                 metrics.overtakenHolds.add(1);
                 hold.moveTo(offset);
-                scheduler.execute(() -> hold.tell(needed, offset));
+                scheduler.execute(() -> hold.notifyHolder(needed, offset));
             }
         }
     }
@@ -145,7 +145,7 @@ public final class RetentionHolds {
             }
             // Checked after setting the flag; stay() uses the opposite order, so at least one of
             // the two sees the other.
-            if (staying.get() > 0) {
+            if (rescueSuspensions.get() > 0) {
                 rescuing.set(false);
                 return;
             }
@@ -168,7 +168,7 @@ public final class RetentionHolds {
             }
         }
 
-        private void tell(long from, long to) {
+        private void notifyHolder(long from, long to) {
             holder.leaves(partition, from, to)
                     .whenComplete(
                             (_, e) -> {

@@ -59,7 +59,7 @@ public final class Ring {
     /**
      * Evicts {@code chunk} if it is the oldest and fully written. Returns true if it was evicted.
      */
-    public boolean giveUp(RingChunk chunk) {
+    public boolean evict(RingChunk chunk) {
         RingChunk[] now = chunks;
         if (now.length == 0 || now[0] != chunk || !chunk.fullyWritten()) {
             return false;

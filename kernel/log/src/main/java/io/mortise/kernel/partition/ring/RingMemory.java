@@ -22,7 +22,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Allocates the memory of all rings from one budget. When memory is needed, chunks that have been
  * written to their engine are evicted, oldest first. Unwritten chunks are never evicted.
  *
- * <p>{@link #reclaim} and {@link #giveUpIdle} take partition locks one at a time and must not be
+ * <p>{@link #reclaim} and {@link #evictIdle} take partition locks one at a time and must not be
  * called while holding one. The other methods may be.
  */
 public final class RingMemory {
@@ -100,7 +100,7 @@ public final class RingMemory {
         try {
             Iterator<RingChunk> chunks = oldestFirst.iterator();
             while (usedBytes.get() + bytes > budgetBytes && chunks.hasNext()) {
-                if (givenUp(chunks.next())) {
+                if (tryEvict(chunks.next())) {
                     chunks.remove();
                 }
             }
@@ -111,19 +111,19 @@ public final class RingMemory {
         }
     }
 
-    private static boolean givenUp(RingChunk chunk) {
+    private static boolean tryEvict(RingChunk chunk) {
         return chunk.dropped || (chunk.fullyWritten() && chunk.owner.evict(chunk));
     }
 
     /** Evicts the written chunks that have had no appends since {@code beforeNanos}. */
-    public void giveUpIdle(long beforeNanos) {
+    public void evictIdle(long beforeNanos) {
         reclaiming.lock();
         try {
             Iterator<RingChunk> chunks = oldestFirst.iterator();
             while (chunks.hasNext()) {
                 RingChunk chunk = chunks.next();
                 boolean idle = chunk.lastAppendNanos() - beforeNanos < 0;
-                if (chunk.dropped || (idle && givenUp(chunk))) {
+                if (chunk.dropped || (idle && tryEvict(chunk))) {
                     chunks.remove();
                 }
             }

@@ -91,7 +91,7 @@ public record PartitionSettings(
     }
 
     /** Returns true if a record timestamp is valid: not negative and not too far in the future. */
-    public boolean credible(long timestampMillis, long nowMillis) {
+    public boolean isValidTimestamp(long timestampMillis, long nowMillis) {
         return timestampMillis >= 0 && timestampMillis - nowMillis <= timestampAfterMaxMillis;
     }
 

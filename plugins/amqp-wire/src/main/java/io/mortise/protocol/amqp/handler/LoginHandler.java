@@ -175,7 +175,7 @@ final class LoginHandler {
      * well, as with RabbitMQ's own users.
      */
     void onUpdateSecret(ClientConnection connection, ConnectionUpdateSecret method) {
-        if (!connection.runsOut()) {
+        if (!connection.loginExpires()) {
             connection.frames().method(0, new ConnectionUpdateSecretOk());
             return;
         }

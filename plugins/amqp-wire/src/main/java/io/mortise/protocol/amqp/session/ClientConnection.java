@@ -382,14 +382,14 @@ public final class ClientConnection extends OpenConnection {
         try {
             next.run();
         } finally {
-            readOn();
+            resumeReading();
         }
     }
 
     @Override
-    protected void readOn() {
+    protected void resumeReading() {
         if (state != State.CLOSED) {
-            super.readOn();
+            super.resumeReading();
         }
         if (accepts()) {
             events.readable();
@@ -485,7 +485,7 @@ public final class ClientConnection extends OpenConnection {
             gone = true;
             loop.traffic().count(Event.CONNECTION_CLOSED);
         }
-        forgetExpiry();
+        cancelExpiry();
         outbox().release();
         loop.remove(this);
     }

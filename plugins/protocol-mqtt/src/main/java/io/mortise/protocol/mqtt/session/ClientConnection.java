@@ -287,7 +287,7 @@ public final class ClientConnection extends OpenConnection {
     /** The channel is closed. */
     public void closed() {
         leave(Session.End.ABNORMAL, "the socket ended without DISCONNECT");
-        forgetExpiry();
+        cancelExpiry();
         outbox().release();
         loop.remove(this);
     }

@@ -152,7 +152,7 @@ public final class CommitFile implements FrameFile {
                 earlierEnds.put(first.getLong(at), first.getLong(at + 8));
             }
         } else {
-            long next = frames.behind(FIRST_FRAME);
+            long next = frames.nextAfterInvalid(FIRST_FRAME);
             begun = next >= 0 && frames.provesDurable(next, FIRST_FRAME);
         }
     }
@@ -226,7 +226,7 @@ public final class CommitFile implements FrameFile {
     }
 
     @Override
-    public void letGo(int bytes) {
+    public void release(int bytes) {
         liveFrames.decrementAndGet();
     }
 
@@ -251,7 +251,7 @@ public final class CommitFile implements FrameFile {
                 at += Frame.SIZE + Frame.length(frame);
                 continue;
             }
-            long next = frames.behind(at);
+            long next = frames.nextAfterInvalid(at);
             boolean damaged = at < durable || (next >= 0 && frames.provesDurable(next, at));
             if (!damaged) {
                 if (next >= 0) {

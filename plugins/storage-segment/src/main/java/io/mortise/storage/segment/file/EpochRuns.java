@@ -21,7 +21,7 @@ public final class EpochRuns {
      * The maximum number of runs, which fits into a sector. The last possible run has an unknown
      * epoch.
      */
-    private static final int MOST = 56;
+    private static final int MAX_RUNS = 56;
 
     private final int[] positions;
     private final int[] epochs;
@@ -34,13 +34,13 @@ public final class EpochRuns {
     /** Returns runs in which all batches from {@code position} on have {@code epoch}. */
     public EpochRuns with(int position, int epoch) {
         int kept = before(position);
-        if (kept == MOST || (kept > 0 && epochs[kept - 1] == epoch)) {
+        if (kept == MAX_RUNS || (kept > 0 && epochs[kept - 1] == epoch)) {
             return prefix(kept);
         }
         int[] newPositions = Arrays.copyOf(positions, kept + 1);
         int[] newEpochs = Arrays.copyOf(epochs, kept + 1);
         newPositions[kept] = position;
-        newEpochs[kept] = kept == MOST - 1 ? UNKNOWN : epoch;
+        newEpochs[kept] = kept == MAX_RUNS - 1 ? UNKNOWN : epoch;
         return new EpochRuns(newPositions, newEpochs);
     }
 
@@ -93,7 +93,7 @@ public final class EpochRuns {
      */
     static int size(ByteBuffer source, int at) {
         int count = source.getInt(at);
-        return count < 0 || count > MOST ? -1 : 4 + 8 * count;
+        return count < 0 || count > MAX_RUNS ? -1 : 4 + 8 * count;
     }
 
     static EpochRuns read(ByteBuffer source) {

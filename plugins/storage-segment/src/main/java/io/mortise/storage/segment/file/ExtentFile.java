@@ -77,7 +77,7 @@ public final class ExtentFile {
      *
      * @return true if the header was rewritten
      */
-    public static boolean mend(FileLayer files, Name name) throws IOException {
+    public static boolean repairHeader(FileLayer files, Name name) throws IOException {
         try (StorageFile file = files.open(name.path(), OpenMode.WRITE)) {
             boolean finished =
                     sealOf(file, name) != null

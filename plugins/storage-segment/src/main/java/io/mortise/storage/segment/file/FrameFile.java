@@ -20,5 +20,5 @@ public sealed interface FrameFile permits CommitFile, PackFile {
     void hold(int bytes);
 
     /** Records that a log no longer references {@code bytes} of this file. */
-    void letGo(int bytes);
+    void release(int bytes);
 }

@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
 
 /** Finds and validates the frames in a file. Not thread-safe. */
 final class FrameWalk {
-    private static final int GREATEST_FRAME = 64 << 20;
+    private static final int MAX_FRAME_BYTES = 64 << 20;
     private static final int WINDOW = 128 << 10;
 
     private final StorageFile file;
@@ -35,7 +35,7 @@ final class FrameWalk {
      */
     @Nullable ByteBuffer at(long position) throws IOException {
         ByteBuffer header = header(position);
-        if (header == null || Frame.length(header) > GREATEST_FRAME) {
+        if (header == null || Frame.length(header) > MAX_FRAME_BYTES) {
             return null;
         }
         ByteBuffer frame = bytes(position, Frame.SIZE + Frame.length(header));
@@ -78,7 +78,7 @@ final class FrameWalk {
      * if there is none. Uses the length in the invalid frame's header if possible, and otherwise
      * searches.
      */
-    long behind(long position) throws IOException {
+    long nextAfterInvalid(long position) throws IOException {
         ByteBuffer header = header(position);
         long end = header == null ? -1 : position + Frame.SIZE + Frame.length(header);
         return end >= 0 && header(end) != null ? end : next(position + 1);

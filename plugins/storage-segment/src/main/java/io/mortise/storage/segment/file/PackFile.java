@@ -136,7 +136,7 @@ public final class PackFile implements FrameFile {
     }
 
     @Override
-    public void letGo(int length) {
+    public void release(int length) {
         live.addAndGet(-length);
     }
 }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * rank first, and in submission order within a rank. Each task gets its own thread, so that a
  * plugin's thread-local values do not outlive it. Thread-safe.
  */
-final class ProcessorQueue {
+final class CpuTaskQueue {
     private record Waiting(int rank, long number, Runnable task) {}
 
     private final Executor threads;
@@ -29,7 +29,7 @@ final class ProcessorQueue {
      *
      * @param threads runs each task on a thread that is suitable for CPU-intensive work
      */
-    ProcessorQueue(Executor threads, int atOnce) {
+    CpuTaskQueue(Executor threads, int atOnce) {
         this.threads = threads;
         this.atOnce = atOnce;
     }

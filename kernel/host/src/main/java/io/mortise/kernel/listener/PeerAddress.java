@@ -11,11 +11,11 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 
 /** Tracks a connection's client address: the socket's peer, or the address in a PROXY header. */
-final class Peers {
+final class PeerAddress {
     private static final AttributeKey<InetSocketAddress> CLIENT =
-            AttributeKey.valueOf(Peers.class, "client");
+            AttributeKey.valueOf(PeerAddress.class, "client");
 
-    private Peers() {}
+    private PeerAddress() {}
 
     static void proxied(Channel channel, InetSocketAddress client) {
         channel.attr(CLIENT).set(client);

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Analyzes a heap dump of this process to find the references that keep leaked objects alive. */
-final class HeapLook {
-    private HeapLook() {}
+final class HeapAnalyzer {
+    private HeapAnalyzer() {}
 
     /**
      * The reference path that keeps an object alive.
@@ -36,10 +36,10 @@ final class HeapLook {
      */
     static List<Holder> holders(List<? extends WeakReference<?>> objects, Path file)
             throws IOException {
-        synchronized (HeapLook.class) {
+        synchronized (HeapAnalyzer.class) {
             var sought = new Sought(objects.toArray(WeakReference<?>[]::new));
             List<Holder> holders =
-                    HeapDumps.look(file, bytes -> holders(new HeapDump(bytes), objects.size()));
+                    HeapDumps.analyze(file, bytes -> holders(new HeapDump(bytes), objects.size()));
             return holders.subList(0, sought.objects.length);
         }
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** An in-memory database that stores numbered rows, and sink positions together with them. */
-final class OtherSystem {
+final class MemoryDatabase {
     private final List<Long> rows = new ArrayList<>();
     private final Map<String, Map<SinkPartition, Long>> positions = new HashMap<>();
     private final Map<String, Long> epochs = new HashMap<>();

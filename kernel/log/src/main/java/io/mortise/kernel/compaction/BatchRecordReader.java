@@ -12,12 +12,12 @@ import io.netty.buffer.ByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
 /** Iterates over the records of one batch at a time, decompressing if needed. Not thread-safe. */
-final class OpenedBatch {
+final class BatchRecordReader {
     private final Decompressor decompressor;
     private final RecordCursor cursor = new RecordCursor();
     private @Nullable ByteBuf records;
 
-    OpenedBatch(ByteBufAllocator allocator, int maxDecompressedBytes) {
+    BatchRecordReader(ByteBufAllocator allocator, int maxDecompressedBytes) {
         this.decompressor = new Decompressor(allocator, maxDecompressedBytes);
     }
 
@@ -32,12 +32,12 @@ final class OpenedBatch {
                 return null;
             }
         }
-        again(batch, index);
+        rewind(batch, index);
         return cursor;
     }
 
     /** Rewinds the cursor to the first record of the open batch. */
-    void again(ByteBuf batch, int index) {
+    void rewind(ByteBuf batch, int index) {
         ByteBuf apart = records;
         if (apart == null) {
             cursor.reset(batch, index);

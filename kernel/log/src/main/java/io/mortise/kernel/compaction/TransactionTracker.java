@@ -21,7 +21,7 @@ import java.util.Set;
  * Tracks the transactions in progress during a sequential pass over a log. Records of aborted
  * transactions can be discarded, and so can a marker if the pass saw no batch of its transaction.
  */
-public final class TransactionTrail {
+public final class TransactionTracker {
     private final Deque<AbortedTransaction> ahead;
 
     /**
@@ -38,7 +38,7 @@ public final class TransactionTrail {
      * @param abortedTransactions the aborted transactions that may have records in the range of the
      *     pass
      */
-    public TransactionTrail(List<AbortedTransaction> abortedTransactions) {
+    public TransactionTracker(List<AbortedTransaction> abortedTransactions) {
         List<AbortedTransaction> sorted =
                 abortedTransactions.stream()
                         .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
@@ -52,7 +52,7 @@ public final class TransactionTrail {
      * @return true if its records can be discarded: it belongs to an aborted transaction, or it is
      *     the marker of a transaction with no remaining batches
      */
-    boolean passes(ByteBuf batch, int index) {
+    boolean advanceAndCheckDiscardable(ByteBuf batch, int index) {
         enter(BatchFormat.nextOffset(batch, index) - 1);
         if (BatchFormat.control(batch, index)) {
             return marker(batch, index);

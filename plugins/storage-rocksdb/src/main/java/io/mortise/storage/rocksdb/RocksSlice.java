@@ -10,14 +10,14 @@ import java.util.List;
 /**
  * A range of batches that was copied out of the database, and is unaffected by later changes to it.
  */
-record MemorySlice(long baseOffset, long nextOffset, List<Part> parts, int sizeInBytes)
+record RocksSlice(long baseOffset, long nextOffset, List<Part> parts, int sizeInBytes)
         implements LogSlice {
-    static MemorySlice empty(long offset, long nextOffset) {
-        return new MemorySlice(offset, nextOffset, List.of(), 0);
+    static RocksSlice empty(long offset, long nextOffset) {
+        return new RocksSlice(offset, nextOffset, List.of(), 0);
     }
 
     /** Concatenates one or more batches into a slice. */
-    static MemorySlice of(long baseOffset, long nextOffset, List<byte[]> batches, int bytes) {
+    static RocksSlice of(long baseOffset, long nextOffset, List<byte[]> batches, int bytes) {
         byte[] all = batches.getFirst();
         if (batches.size() > 1) {
             all = new byte[bytes];
@@ -28,7 +28,7 @@ record MemorySlice(long baseOffset, long nextOffset, List<Part> parts, int sizeI
             }
         }
         ByteBuffer whole = ByteBuffer.wrap(all).asReadOnlyBuffer();
-        return new MemorySlice(baseOffset, nextOffset, List.of(new Memory(whole)), bytes);
+        return new RocksSlice(baseOffset, nextOffset, List.of(new Memory(whole)), bytes);
     }
 
     /** Does nothing, because the slice holds no resources. */

@@ -5,11 +5,11 @@ package io.mortise.storage.rocksdb;
 import io.mortise.spi.storage.StorageContext;
 
 /** The plugin's settings; see plugin.json. */
-record Settings(
+record RocksSettings(
         long writeBufferBytes, long blockCacheBytes, int backgroundThreads, long reserveBytes) {
-    static Settings of(StorageContext context) {
+    static RocksSettings of(StorageContext context) {
         var config = context.config();
-        return new Settings(
+        return new RocksSettings(
                 config.integer("writeBufferBytes"),
                 config.integer("blockCacheBytes"),
                 Math.toIntExact(config.integer("backgroundThreads")),

@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
-final class ProcessorQueueTest {
+final class CpuTaskQueueTest {
     private final Queue<Runnable> threads = new ArrayDeque<>();
-    private final ProcessorQueue processors = new ProcessorQueue(threads::add, 2);
+    private final CpuTaskQueue processors = new CpuTaskQueue(threads::add, 2);
     private final List<String> done = new ArrayList<>();
 
     private void execute(int rank, String name) {

@@ -13,7 +13,7 @@ import java.io.IOException;
  * Signals a range of an extent that fails its integrity check. The range starts at a batch boundary
  * and ends where reading can continue. Positions are relative to the extent.
  */
-final class DamagedBytes extends IOException {
+final class DamagedRangeException extends IOException {
     private static final long serialVersionUID = 1;
 
     private final String path;
@@ -22,7 +22,7 @@ final class DamagedBytes extends IOException {
     private final int position;
     private final int nextPosition;
 
-    private DamagedBytes(
+    private DamagedRangeException(
             SegmentLog log,
             String what,
             String path,
@@ -56,18 +56,18 @@ final class DamagedBytes extends IOException {
      * @param path the file that holds the bytes
      * @param filePosition the position of the bytes in that file
      */
-    static DamagedBytes batches(
+    static DamagedRangeException batches(
             SegmentLog log, String path, long filePosition, Place begin, Place behind) {
         String what = "the batch at offset " + begin.offset();
-        return new DamagedBytes(log, what, path, filePosition, begin, behind);
+        return new DamagedRangeException(log, what, path, filePosition, begin, behind);
     }
 
     /**
      * Creates the exception for a sealed extent whose index is damaged. It covers the whole extent,
      * because the positions of the batches are unknown.
      */
-    static DamagedBytes index(SegmentLog log, Extent extent) {
-        return new DamagedBytes(
+    static DamagedRangeException index(SegmentLog log, Extent extent) {
+        return new DamagedRangeException(
                 log,
                 "the index",
                 extent.name.path(),

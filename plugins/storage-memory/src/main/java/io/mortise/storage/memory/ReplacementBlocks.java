@@ -13,7 +13,7 @@ import java.util.List;
  * Builds the blocks that result from replacing a range of batches. They hold the old batches before
  * the range, the new batches, and the old batches after the range. Not thread-safe.
  */
-final class Replacement {
+final class ReplacementBlocks {
     private static final int BLOCK = 256 << 10;
 
     private final String log;
@@ -23,7 +23,7 @@ final class Replacement {
     private int pendingBytes;
     private long next;
 
-    Replacement(String log, MemoryBudget budget, long baseOffset) {
+    ReplacementBlocks(String log, MemoryBudget budget, long baseOffset) {
         this.log = log;
         this.budget = budget;
         this.next = baseOffset;

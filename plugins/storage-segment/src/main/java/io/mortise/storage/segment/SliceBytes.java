@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** Copies log slices into heap buffers. */
-final class Bytes {
-    private Bytes() {}
+final class SliceBytes {
+    private SliceBytes() {}
 
     /** Returns a heap copy of all bytes of a slice. */
     static ByteBuffer of(LogSlice slice) throws IOException {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 
-final class OriginsTest {
+final class OriginPolicyTest {
     @ParameterizedTest
     @CsvSource(
             textBlock =
@@ -47,6 +47,6 @@ final class OriginsTest {
             boolean allowed) {
         List<String> origins = named == null ? null : List.of(named);
         var settings = new WebSocket(WebSocket.Mode.ONLY, null, origins, anonymous);
-        assertThat(Origins.allow(settings, origin, host)).isEqualTo(allowed);
+        assertThat(OriginPolicy.allow(settings, origin, host)).isEqualTo(allowed);
     }
 }

@@ -28,19 +28,19 @@ import java.util.function.Predicate;
  * sealing, checkpoints, and the release of commit files and packs. One task runs at a time and does
  * a bounded amount of work; it reschedules itself if work remains.
  */
-final class Background {
-    private static final Logger LOG = LoggerFactory.getLogger(Background.class);
+final class BackgroundTasks {
+    private static final Logger LOG = LoggerFactory.getLogger(BackgroundTasks.class);
     private static final int STEPS = 32;
     private static final long CHECKPOINT_BYTES = 16 << 20;
 
     private final FileLayer files;
     private final Scheduler scheduler;
-    private final Settings settings;
+    private final SegmentSettings settings;
     private final LogCopier copier;
     private final LogPacker packer;
     private final Packs packs;
     private final SegmentEngine engine;
-    private final ConcurrentSkipListMap<Long, SegmentLog> wanting = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Long, SegmentLog> pendingLogs = new ConcurrentSkipListMap<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final ReentrantLock running = new ReentrantLock();
     private volatile boolean stopped;
@@ -49,10 +49,10 @@ final class Background {
     private long sinceCheckpoint;
     private @Nullable Registration periodic;
 
-    Background(
+    BackgroundTasks(
             FileLayer files,
             Scheduler scheduler,
-            Settings settings,
+            SegmentSettings settings,
             LogCopier copier,
             LogPacker packer,
             Packs packs,
@@ -80,7 +80,7 @@ final class Background {
         }
         running.lock();
         try {
-            wanting.clear();
+            pendingLogs.clear();
         } finally {
             running.unlock();
         }
@@ -116,7 +116,7 @@ final class Background {
     }
 
     private void wants(SegmentLog log) {
-        if (wanting.put(log.number, log) == null) {
+        if (pendingLogs.put(log.number, log) == null) {
             schedule();
         }
     }
@@ -146,15 +146,15 @@ final class Background {
     /** Does a bounded amount of work, and returns true if more remains. */
     private boolean step() {
         int steps = 0;
-        for (SegmentLog log : List.copyOf(wanting.values())) {
+        for (SegmentLog log : List.copyOf(pendingLogs.values())) {
             if (steps++ == STEPS) {
                 return true;
             }
             if (!workOn(log, false)) {
-                wanting.remove(log.number);
+                pendingLogs.remove(log.number);
             }
         }
-        return !wanting.isEmpty() || drain();
+        return !pendingLogs.isEmpty() || drain();
     }
 
     private static void warn(SegmentLog log, String what, IOException failure) {
@@ -249,7 +249,7 @@ final class Background {
         running.lock();
         try {
             if (!stopped) {
-                engine.allLogs().forEach(this::tidy);
+                engine.allLogs().forEach(this::forceAndSeal);
                 engine.allLogs().forEach(this::rest);
                 checkpointed();
             }
@@ -266,7 +266,7 @@ final class Background {
         }
     }
 
-    private void tidy(SegmentLog log) {
+    private void forceAndSeal(SegmentLog log) {
         try {
             copier.forceDirty(log);
             while (copier.sealOne(log)) {
@@ -281,7 +281,7 @@ final class Background {
      * Copies packed data into extents that have a file, because packs may hold only data of extents
      * without one.
      */
-    private void unmix(SegmentLog log) {
+    private void copyPackedData(SegmentLog log) {
         try {
             while (LogCopier.isMixed(log) && copier.copyRun(log)) {
                 // Copy one run at a time.
@@ -307,7 +307,7 @@ final class Background {
 
     /** Forces and seals extents, and writes the final checkpoint. Call it after {@link #stop}. */
     void finish() throws IOException {
-        engine.allLogs().forEach(this::tidy);
+        engine.allLogs().forEach(this::forceAndSeal);
         checkpoint();
     }
 
@@ -315,7 +315,7 @@ final class Background {
      * Writes a checkpoint, then releases the commit files and packs that recovery no longer needs.
      */
     private void checkpoint() throws IOException {
-        engine.allLogs().forEach(this::unmix);
+        engine.allLogs().forEach(this::copyPackedData);
         Checkpoint checkpoint = engine.checkpoint();
         checkpoint.write(files);
         engine.release(checkpoint);

@@ -5,7 +5,7 @@ package io.mortise.storage.segment;
 import io.mortise.spi.plugin.PluginConfig;
 
 /** The plugin's settings, which are described in plugin.json. */
-record Settings(
+record SegmentSettings(
         long commitFileBytes,
         long commitLogBytes,
         int ownRoundBytes,
@@ -13,8 +13,8 @@ record Settings(
         long stagingBytes,
         long checkpointSeconds,
         long reserveBytes) {
-    static Settings of(PluginConfig config) {
-        return new Settings(
+    static SegmentSettings of(PluginConfig config) {
+        return new SegmentSettings(
                 config.integer("commitFileBytes"),
                 config.integer("commitLogBytes"),
                 Math.toIntExact(config.integer("ownRoundBytes")),

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
  * The OSGi framework that holds the plugins' bundles. It starts when the first bundle is needed.
  * Its cache persists across restarts, so an unchanged bundle is not read again.
  */
-final class BundleSpace implements AutoCloseable {
+final class OsgiFramework implements AutoCloseable {
     private static final long REFRESH_SECONDS = 30;
 
     /**
@@ -49,7 +49,7 @@ final class BundleSpace implements AutoCloseable {
     private String shipped = "none";
     private boolean outdated;
 
-    BundleSpace(DiskFileLayer data, SystemExports exports) {
+    OsgiFramework(DiskFileLayer data, SystemExports exports) {
         this.data = data;
         this.exports = exports;
         this.inspection = new BundleInspection(exports);
@@ -71,7 +71,7 @@ final class BundleSpace implements AutoCloseable {
      *
      * @throws RefusedException if the framework rejects the bundle
      */
-    synchronized BundleUnit install(BundleStore.Judged judged) throws IOException {
+    synchronized BundleUnit install(BundleStore.VerifiedBundle judged) throws IOException {
         BundleFile file = judged.file();
         BundleContents contents = judged.contents();
         Bundle bundle = framework().getBundleContext().getBundle(file.location());

@@ -21,7 +21,7 @@ import java.io.IOException;
 import java.util.UUID;
 
 /** A test environment: an engine on its own simulated disk, into which a test can inject faults. */
-final class World implements AutoCloseable {
+final class TestEnvironment implements AutoCloseable {
     static final int EPOCH = 3;
     static final int EXTENT_BYTES = 10_000;
 
@@ -30,7 +30,7 @@ final class World implements AutoCloseable {
     private final boolean ownFiles;
     private @Nullable StorageEngine engine;
 
-    World(LogStorageTck kit, long seed) {
+    TestEnvironment(LogStorageTck kit, long seed) {
         files = new SimulatedFileLayer(seed);
         harness = new EngineHarness(kit.provider(), kit.settings(), seed, files);
         ownFiles = kit.keepsOwnFiles();
@@ -44,7 +44,7 @@ final class World implements AutoCloseable {
         return new LogId(TenantId.DEFAULT, new TopicId(new UUID(9, number)), number, number % 16);
     }
 
-    World open() throws IOException {
+    TestEnvironment open() throws IOException {
         engine = null;
         engine = harness.open();
         return this;

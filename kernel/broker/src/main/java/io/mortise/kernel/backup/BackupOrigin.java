@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * @param createdMillis when the backup was started
  * @param version the Mortise version that created it
  */
-public record BackupAbout(long createdMillis, int nodeId, String clusterId, String version) {
+public record BackupOrigin(long createdMillis, int nodeId, String clusterId, String version) {
     ByteBuffer encode() {
         byte[] cluster = BackupFormat.bytes(clusterId);
         byte[] made = BackupFormat.bytes(version);
@@ -21,8 +21,8 @@ public record BackupAbout(long createdMillis, int nodeId, String clusterId, Stri
         return target.flip();
     }
 
-    static BackupAbout decode(ByteBuffer source) {
-        return new BackupAbout(
+    static BackupOrigin decode(ByteBuffer source) {
+        return new BackupOrigin(
                 source.getLong(),
                 source.getInt(),
                 BackupFormat.text(source),

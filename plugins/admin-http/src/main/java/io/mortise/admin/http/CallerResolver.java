@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * Resolves the credentials of one connection's requests to callers. Used on the connection's event
  * loop.
  */
-record Callers(Administration administration, Security security, Connection connection) {
+record CallerResolver(Administration administration, Security security, Connection connection) {
     /**
      * Returns the caller for the admin token or a session token, or null for any other credentials.
      */

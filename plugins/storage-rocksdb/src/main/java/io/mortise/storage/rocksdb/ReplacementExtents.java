@@ -15,7 +15,7 @@ import java.util.List;
  * Computes the extents that result from replacing a range of batches. They cover the old batches
  * before the range, the new batches, and the old batches after the range. Not thread-safe.
  */
-final class Replacement {
+final class ReplacementExtents {
     private final String log;
     private final int extentBytes;
     private final long from;
@@ -25,7 +25,7 @@ final class Replacement {
     private long bytes;
     private long maxTimestampMillis = -1;
 
-    Replacement(String log, long base, int extentBytes, long from, long to) {
+    ReplacementExtents(String log, long base, int extentBytes, long from, long to) {
         this.log = log;
         this.base = base;
         this.extentBytes = extentBytes;
@@ -37,7 +37,7 @@ final class Replacement {
      * Computes the extents from the old batches up to {@code end}, with the new batches in place of
      * the replaced range.
      */
-    void measure(BatchWalk old, List<ByteBuffer> batches, long end) throws RocksDBException {
+    void measure(BatchHeaderIterator old, List<ByteBuffer> batches, long end) throws RocksDBException {
         boolean replaced = false;
         for (; old.isValid() && old.lastOffset() < end; old.next()) {
             if (!replaced && old.lastOffset() >= from) {

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /** Validates record batches in memory. */
-final class Batches {
-    private Batches() {}
+final class BatchChecks {
+    private BatchChecks() {}
 
     /**
      * Returns true if index {@code at} holds a complete, well-formed batch with base offset {@code

@@ -10,7 +10,7 @@ import org.rocksdb.RocksIterator;
 import java.nio.ByteBuffer;
 
 /** Iterates over the batch headers of a log without copying the records. Not thread-safe. */
-final class BatchWalk implements AutoCloseable {
+final class BatchHeaderIterator implements AutoCloseable {
     private final RocksIterator each;
     private final long number;
     private final byte[] key = new byte[Keys.SIZE];
@@ -20,7 +20,7 @@ final class BatchWalk implements AutoCloseable {
     private boolean valid;
 
     /** Creates a walk at the first batch whose last offset is at or after {@code offset}. */
-    BatchWalk(Database database, long number, long offset) throws RocksDBException {
+    BatchHeaderIterator(Database database, long number, long offset) throws RocksDBException {
         this.number = number;
         each = database.rocks.newIterator(database.data());
         each.seek(Keys.of(number, offset));

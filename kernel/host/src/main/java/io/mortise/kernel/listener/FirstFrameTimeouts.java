@@ -20,13 +20,13 @@ import java.util.concurrent.TimeUnit;
  * per connection would cost more than the connection. Only delays of the client count, so a busy
  * broker does not close connections.
  */
-final class FirstFrames {
+final class FirstFrameTimeouts {
     private final Clock clock;
     private final long timeoutNanos;
     private final Counter overdue;
     private final Queue<Pending> oldestFirst = new ConcurrentLinkedQueue<>();
 
-    FirstFrames(Clock clock, long timeoutNanos, Counter overdue) {
+    FirstFrameTimeouts(Clock clock, long timeoutNanos, Counter overdue) {
         this.overdue = overdue;
         this.clock = clock;
         this.timeoutNanos = timeoutNanos;
@@ -70,14 +70,14 @@ final class FirstFrames {
                 if (now - head.deadlineNanos < 0) {
                     return;
                 }
-                judgeBehindReads(head, channel);
+                checkAfterPendingReads(head, channel);
             }
             oldestFirst.poll();
         }
     }
 
     /** Delays the check, so that the event loop first reads any bytes that have already arrived. */
-    private void judgeBehindReads(Pending late, Channel channel) {
+    private void checkAfterPendingReads(Pending late, Channel channel) {
         EventLoop loop = channel.eventLoop();
         Runnable judge = () -> judge(late, channel);
         try {
@@ -94,7 +94,7 @@ final class FirstFrames {
         }
         if (channel.config().isAutoRead() && !late.extended) {
             overdue.add(1);
-            Closings.tell(channel, "no complete, valid first frame arrived in time");
+            ConnectionCloseLog.log(channel, "no complete, valid first frame arrived in time");
             channel.close();
         } else {
             late.extended = false;

@@ -20,10 +20,10 @@ import java.util.Map;
  * Reads and writes JSON as maps, lists, strings, numbers and booleans. It uses only the streaming
  * API, because data binding would add a tenth of a second to a minimal broker's startup.
  */
-public final class Json {
+public final class StreamingJson {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    private Json() {}
+    private StreamingJson() {}
 
     /**
      * Parses a JSON object.

@@ -14,8 +14,8 @@ import java.util.HashMap;
 import java.util.Locale;
 
 /** Validates a plugin's settings from mortise.yaml against the schema in its descriptor. */
-final class SettingsCheck {
-    private SettingsCheck() {}
+final class PluginSettingsValidator {
+    private PluginSettingsValidator() {}
 
     /** Returns the validated settings with defaults, or throws a refusal that names the setting. */
     static PluginConfig check(PluginDescriptor descriptor, PluginSection section) {

@@ -15,10 +15,10 @@ import io.netty.handler.codec.http.HttpResponseStatus;
  * Aggregates the parts of a request, and responds in the API's error format if the body is too
  * large.
  */
-final class WholeRequests extends HttpObjectAggregator {
+final class RequestAggregator extends HttpObjectAggregator {
     private final int maxBodyBytes;
 
-    WholeRequests(int maxBodyBytes) {
+    RequestAggregator(int maxBodyBytes) {
         super(maxBodyBytes);
         this.maxBodyBytes = maxBodyBytes;
     }

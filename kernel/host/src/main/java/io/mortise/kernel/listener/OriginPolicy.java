@@ -14,8 +14,8 @@ import java.util.Locale;
  * Decides which web pages may open a WebSocket. Browsers let any page connect to any host,
  * including localhost, and only report the page's origin to the server (RFC 6455, section 10.2).
  */
-final class Origins {
-    private Origins() {}
+final class OriginPolicy {
+    private OriginPolicy() {}
 
     /**
      * Returns true if a request with these headers may open a WebSocket.

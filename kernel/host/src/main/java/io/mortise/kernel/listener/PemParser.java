@@ -26,13 +26,13 @@ import java.util.regex.Pattern;
  * and supports only PKCS#8 keys, while cert-manager writes PKCS#1 and SEC 1. Errors are thrown as
  * {@link IllegalArgumentException}, whose message continues a sentence that begins "the file".
  */
-final class Pems {
+final class PemParser {
     private static final Pattern BEGIN = Pattern.compile("-+BEGIN ([A-Z0-9 ]+)-+");
     private static final int SEQUENCE = 0x30;
     private static final int OCTET_STRING = 0x04;
     private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
 
-    private Pems() {}
+    private PemParser() {}
 
     /** Returns the certificates in file order. Throws if there is none. */
     static X509Certificate[] certificates(String pem) {

@@ -3,7 +3,7 @@
 package io.mortise.spi.testing.connector;
 
 /** The last step that a task completes before a simulated broker crash. */
-enum Abandoned {
+enum CrashPoint {
     START,
     /** Records were passed to the sink or polled from the source. */
     RECORDS,

@@ -10,18 +10,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs why the kernel closes a connection, to the logger that protocols use for the same purpose.
  */
-final class Closings {
+final class ConnectionCloseLog {
     private static final Logger CONNECTIONS = LoggerFactory.getLogger("io.mortise.connections");
 
-    private Closings() {}
+    private ConnectionCloseLog() {}
 
     /**
      * Logs the reason for closing a channel.
      *
      * @param why the reason, which must not contain control characters
      */
-    static void tell(Channel channel, String why) {
-        CONNECTIONS.debug("client at {} closed: {}", Peers.of(channel), why);
+    static void log(Channel channel, String why) {
+        CONNECTIONS.debug("client at {} closed: {}", PeerAddress.of(channel), why);
     }
 
     /** Replaces all but printable ASCII characters in a client's text, so that it can be logged. */

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.architecture;
 
+import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -114,6 +116,48 @@ final class Rules {
             if (!cycle.isEmpty()
                     && start.equals(cycle.stream().sorted().findFirst().orElseThrow())) {
                 found.add("cycle: " + String.join(" -> ", cycle) + " -> " + start);
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Returns the groups of top-level classes in which each class depends on all others, directly
+     * or indirectly.
+     */
+    static Set<Set<String>> classCycles(List<CompiledClass> classes) {
+        Map<String, Set<String>> uses = new TreeMap<>();
+        for (CompiledClass from : classes) {
+            Set<String> used = uses.computeIfAbsent(topLevel(from.name()), _ -> new TreeSet<>());
+            from.classes().forEach(to -> used.add(topLevel(to)));
+        }
+        Map<String, Set<String>> reached = new TreeMap<>();
+        uses.keySet().forEach(name -> reached.put(name, reachable(name, uses)));
+        Set<Set<String>> cycles = new HashSet<>();
+        reached.forEach(
+                (name, others) -> {
+                    Set<String> cycle = new TreeSet<>(others);
+                    cycle.removeIf(other -> !reached.getOrDefault(other, Set.of()).contains(name));
+                    if (cycle.size() > 1) {
+                        cycles.add(cycle);
+                    }
+                });
+        return cycles;
+    }
+
+    private static String topLevel(String className) {
+        int nested = className.indexOf('$');
+        return nested < 0 ? className : className.substring(0, nested);
+    }
+
+    private static Set<String> reachable(String start, Map<String, Set<String>> uses) {
+        Set<String> found = new HashSet<>(Set.of(start));
+        var pending = new ArrayDeque<>(found);
+        while (!pending.isEmpty()) {
+            for (String next : uses.getOrDefault(pending.remove(), Set.of())) {
+                if (uses.containsKey(next) && found.add(next)) {
+                    pending.add(next);
+                }
             }
         }
         return found;

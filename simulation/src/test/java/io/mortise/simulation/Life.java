@@ -5,10 +5,10 @@ package io.mortise.simulation;
 
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
-import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.LateCommits;
 import io.mortise.kernel.partition.LeadershipListener;
 import io.mortise.kernel.partition.LogHost;
+import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;

@@ -33,7 +33,10 @@ public record LogId(TenantId tenant, TopicId topicId, int partition, int shard, 
         }
         if (generation < 0 || generation > MAX_SHARD_OR_GENERATION) {
             throw new IllegalArgumentException(
-                    "generation " + generation + " must be between 0 and " + MAX_SHARD_OR_GENERATION);
+                    "generation "
+                            + generation
+                            + " must be between 0 and "
+                            + MAX_SHARD_OR_GENERATION);
         }
     }
 

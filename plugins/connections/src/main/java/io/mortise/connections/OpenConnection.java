@@ -90,7 +90,9 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
         }
     }
 
-    /** Clears a pause reason without resuming. The caller must call {@link #resumeReading} later. */
+    /**
+     * Clears a pause reason without resuming. The caller must call {@link #resumeReading} later.
+     */
     protected final void dropPause(int reason) {
         pauses &= ~reason;
     }

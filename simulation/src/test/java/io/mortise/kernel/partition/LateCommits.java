@@ -3,13 +3,12 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.partition.core.CommitRule;
 import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.core.LocalCommitRule;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.settings.PartitionOptions;
-
-import io.mortise.kernel.directory.Directories;
 import io.mortise.spi.Durability;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.runtime.Clock;

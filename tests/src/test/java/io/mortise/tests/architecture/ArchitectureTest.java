@@ -87,7 +87,12 @@ final class ArchitectureTest {
     private static final int MAX_CLASS_CYCLE = 10;
 
     /** Packages with larger class cycles. Remove a package when it passes; never add one. */
-    private static final Set<String> LARGE_CLASS_CYCLES = Set.of("io.mortise.kernel.delivery", "io.mortise.kernel.queue", "io.mortise.kernel.session", "io.mortise.kernel.state");
+    private static final Set<String> LARGE_CLASS_CYCLES =
+            Set.of(
+                    "io.mortise.kernel.delivery",
+                    "io.mortise.kernel.queue",
+                    "io.mortise.kernel.session",
+                    "io.mortise.kernel.state");
 
     private static final Predicate<String> MAKES_EVENT_LOOPS = in("io.mortise.kernel.listener");
 
@@ -132,8 +137,15 @@ final class ArchitectureTest {
 
     @Test
     void classCyclesInTheKernelAreSmall() throws IOException {
-        Room kernel = rooms().stream().filter(it -> it.folder().equals("kernel")).findFirst().orElseThrow();
-        List<Set<String>> large = Rules.classCycles(classesOf(kernel)).stream().filter(cycle -> cycle.size() > MAX_CLASS_CYCLE).toList();
+        Room kernel =
+                rooms().stream()
+                        .filter(it -> it.folder().equals("kernel"))
+                        .findFirst()
+                        .orElseThrow();
+        List<Set<String>> large =
+                Rules.classCycles(classesOf(kernel)).stream()
+                        .filter(cycle -> cycle.size() > MAX_CLASS_CYCLE)
+                        .toList();
         assertThat(large)
                 .as("packages of the cycles %s", large)
                 .map(cycle -> CompiledClass.packageOf(cycle.iterator().next()))

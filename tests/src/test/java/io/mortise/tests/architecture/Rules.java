@@ -3,9 +3,9 @@
 package io.mortise.tests.architecture;
 
 import java.util.ArrayDeque;
-import java.util.HashSet;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

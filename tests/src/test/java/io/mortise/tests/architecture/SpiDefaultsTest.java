@@ -34,7 +34,15 @@ final class SpiDefaultsTest {
      * The defaults that only call other methods of their interface, and so suit every class. Each
      * is named with its number of parameters.
      */
-    private static final Set<String> DERIVED = Set.of("HeldMessages.hold/4", "Partition.append/6", "Queue.addFilter/2", "Queue.removeFilter/2", "Queues.declare/2", "Topic.append/8", "Topic.onCapacity/3");
+    private static final Set<String> DERIVED =
+            Set.of(
+                    "HeldMessages.hold/4",
+                    "Partition.append/6",
+                    "Queue.addFilter/2",
+                    "Queue.removeFilter/2",
+                    "Queues.declare/2",
+                    "Topic.append/8",
+                    "Topic.onCapacity/3");
 
     @Test
     void kernelClassesOverrideTheDefaultsThatExistForFakes() throws Exception {
@@ -42,7 +50,12 @@ final class SpiDefaultsTest {
         for (Class<?> type : concreteKernelClasses()) {
             for (Method method : type.getMethods()) {
                 Class<?> contract = method.getDeclaringClass();
-                String name = contract.getSimpleName() + "." + method.getName() + "/" + method.getParameterCount();
+                String name =
+                        contract.getSimpleName()
+                                + "."
+                                + method.getName()
+                                + "/"
+                                + method.getParameterCount();
                 if (method.isDefault() && isProviderType(contract)) {
                     heirs.computeIfAbsent(name, _ -> new ArrayList<>()).add(type.getName());
                 }
@@ -55,8 +68,13 @@ final class SpiDefaultsTest {
         List<Class<?>> types = new ArrayList<>();
         try (Stream<Path> modules = Files.list(KERNEL)) {
             for (Path module : modules.toList()) {
-                for (CompiledClass compiled : CompiledClass.under(module.resolve("target/classes"))) {
-                    types.add(Class.forName(compiled.name(), false, SpiDefaultsTest.class.getClassLoader()));
+                for (CompiledClass compiled :
+                        CompiledClass.under(module.resolve("target/classes"))) {
+                    types.add(
+                            Class.forName(
+                                    compiled.name(),
+                                    false,
+                                    SpiDefaultsTest.class.getClassLoader()));
                 }
             }
         }
@@ -66,8 +84,12 @@ final class SpiDefaultsTest {
 
     /** Reads the class file, because the annotation is not visible to reflection. */
     private static boolean isProviderType(Class<?> type) throws IOException {
-        try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-            return ClassFile.of().parse(file.readAllBytes()).findAttribute(Attributes.runtimeInvisibleAnnotations()).stream()
+        try (InputStream file =
+                type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+            return ClassFile.of()
+                    .parse(file.readAllBytes())
+                    .findAttribute(Attributes.runtimeInvisibleAnnotations())
+                    .stream()
                     .flatMap(attribute -> attribute.annotations().stream())
                     .anyMatch(annotation -> annotation.className().equalsString(PROVIDER_TYPE));
         }

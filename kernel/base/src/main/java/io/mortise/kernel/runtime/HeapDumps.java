@@ -31,7 +31,8 @@ public final class HeapDumps {
      * @param file a path that does not exist and ends with {@code .hprof}
      * @throws IOException if the dump cannot be written or is larger than 2 GB
      */
-    public static <T extends @Nullable Object> T analyze(Path file, Look<T> look) throws IOException {
+    public static <T extends @Nullable Object> T analyze(Path file, Look<T> look)
+            throws IOException {
         try {
             write(file);
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {

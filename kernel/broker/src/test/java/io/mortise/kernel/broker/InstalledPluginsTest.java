@@ -46,14 +46,18 @@ class InstalledPluginsTest {
     void everyCommandIsOneOfTheMetadata() throws Exception {
         byte[] first = EchoBundles.echo("echo", "1.0.0").bytes();
         broker.install(first);
-        assertThat(entry("echo")).isEqualTo(entry("echo", "1.0.0", hash(first), DesiredState.ACTIVE));
+        assertThat(entry("echo"))
+                .isEqualTo(entry("echo", "1.0.0", hash(first), DesiredState.ACTIVE));
         byte[] second = EchoBundles.echo("echo", "2.0.0").bytes();
         broker.upgrade(second);
-        assertThat(entry("echo")).isEqualTo(entry("echo", "2.0.0", hash(second), DesiredState.ACTIVE));
+        assertThat(entry("echo"))
+                .isEqualTo(entry("echo", "2.0.0", hash(second), DesiredState.ACTIVE));
         broker.host.stop("echo");
-        assertThat(entry("echo")).isEqualTo(entry("echo", "2.0.0", hash(second), DesiredState.STOPPED));
+        assertThat(entry("echo"))
+                .isEqualTo(entry("echo", "2.0.0", hash(second), DesiredState.STOPPED));
         broker.host.start("echo");
-        assertThat(entry("echo")).isEqualTo(entry("echo", "2.0.0", hash(second), DesiredState.ACTIVE));
+        assertThat(entry("echo"))
+                .isEqualTo(entry("echo", "2.0.0", hash(second), DesiredState.ACTIVE));
         assertThat(bundles()).hasSize(1);
         broker.host.uninstall("echo");
         assertThat(broker.metadata.image().plugins().isEmpty()).isTrue();

@@ -160,7 +160,8 @@ final class Port {
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             Channel child = (Channel) message;
             if (!entrance.admits(child)) {
-                ConnectionCloseLog.log(child, "it is not among the addresses of proxyProtocol.from");
+                ConnectionCloseLog.log(
+                        child, "it is not among the addresses of proxyProtocol.from");
                 child.unsafe().closeForcibly();
                 return;
             }

@@ -47,7 +47,8 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
             if (protocol == HAProxyProxiedProtocol.TCP4
                     || protocol == HAProxyProxiedProtocol.TCP6) {
                 InetAddress client = InetAddress.ofLiteral(header.sourceAddress());
-                PeerAddress.proxied(ctx.channel(), new InetSocketAddress(client, header.sourcePort()));
+                PeerAddress.proxied(
+                        ctx.channel(), new InetSocketAddress(client, header.sourcePort()));
             }
         } finally {
             ReferenceCountUtil.release(message);
@@ -63,7 +64,8 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
             failed = true;
             ConnectionCloseLog.log(
                     ctx.channel(),
-                    "no PROXY header: " + ConnectionCloseLog.printable(String.valueOf(cause.getMessage())));
+                    "no PROXY header: "
+                            + ConnectionCloseLog.printable(String.valueOf(cause.getMessage())));
             ctx.close();
         }
     }

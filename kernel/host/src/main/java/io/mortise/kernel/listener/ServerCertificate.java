@@ -100,7 +100,8 @@ final class ServerCertificate {
     }
 
     private Loaded load(Pem files) {
-        X509Certificate[] chain = read("certificate", () -> PemParser.certificates(files.certificate()));
+        X509Certificate[] chain =
+                read("certificate", () -> PemParser.certificates(files.certificate()));
         SslContextBuilder context =
                 SslContextBuilder.forServer(
                         read("key", () -> PemParser.key(files.key(), chain[0])), chain);

@@ -71,7 +71,8 @@ record WebSocketRequest(Channel channel, String target, HttpHeaders headers) {
                     channel,
                     FORBIDDEN,
                     "a page of the origin '%s' may not connect: name it in listeners.%s.websocket.origins"
-                            .formatted(ConnectionCloseLog.printable(headers.get(ORIGIN)), listener));
+                            .formatted(
+                                    ConnectionCloseLog.printable(headers.get(ORIGIN)), listener));
         } else {
             return true;
         }

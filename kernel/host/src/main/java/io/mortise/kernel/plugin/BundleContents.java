@@ -91,7 +91,9 @@ public record BundleContents(
                                 + "; add the descriptor and build it again");
             }
             return new BundleContents(
-                    descriptor.with(Capability.impliedByLegacyImport(manifest)), manifest, services);
+                    descriptor.with(Capability.impliedByLegacyImport(manifest)),
+                    manifest,
+                    services);
         }
     }
 

@@ -168,7 +168,8 @@ public final class BundleStore implements AutoCloseable {
     }
 
     /** Durably renames an uploaded bundle to its final name. The metadata is not changed yet. */
-    StoredBundle keep(BundleFile received, PluginDescriptor descriptor, Origin origin) throws IOException {
+    StoredBundle keep(BundleFile received, PluginDescriptor descriptor, Origin origin)
+            throws IOException {
         String hash = received.hash();
         String number = received.name().replaceAll("[^0-9]", "");
         String name = "%s/%s-%s.jar".formatted(DIRECTORY, stem(descriptor, hash), number);
@@ -304,7 +305,8 @@ public final class BundleStore implements AutoCloseable {
         return BundleFile.crc(all.toString());
     }
 
-    private void override(PluginEntry entry, Map<String, VerifiedBundle> wanted, List<PluginUnit> absent)
+    private void override(
+            PluginEntry entry, Map<String, VerifiedBundle> wanted, List<PluginUnit> absent)
             throws IOException {
         if (entry.wanted() == DesiredState.REMOVED) {
             wanted.remove(entry.id());
@@ -340,7 +342,8 @@ public final class BundleStore implements AutoCloseable {
     /**
      * Checks again that the signer of an unchanged bundle is trusted. Returns the error or null.
      */
-    private @Nullable String judge(PluginEntry entry, BundleFile file, Map<String, VerifiedBundle> wanted)
+    private @Nullable String judge(
+            PluginEntry entry, BundleFile file, Map<String, VerifiedBundle> wanted)
             throws IOException {
         try {
             wanted.put(entry.id(), new VerifiedBundle(file, origin(file)));

@@ -31,7 +31,9 @@ record ClassPathUnit(
                     String root = root(url.toString());
                     var descriptor =
                             DescriptorParser.parse(root, in.readAllBytes())
-                                    .with(Capability.impliedByLegacyImport(manifest(url.toString())));
+                                    .with(
+                                            Capability.impliedByLegacyImport(
+                                                    manifest(url.toString())));
                     units.add(new ClassPathUnit(descriptor, root, loader, inspection));
                 }
             }

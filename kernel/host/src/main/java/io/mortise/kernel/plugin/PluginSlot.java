@@ -71,7 +71,10 @@ final class PluginSlot {
         locked(
                 () -> {
                     if (run != null) {
-                        refuseInUse(host.activators().dependentsBlockingStop(unit.descriptor()), "stopped", "");
+                        refuseInUse(
+                                host.activators().dependentsBlockingStop(unit.descriptor()),
+                                "stopped",
+                                "");
                     }
                     become(PluginState.STOPPED, null, end(unit));
                 });
@@ -108,7 +111,10 @@ final class PluginSlot {
     private void refuseUninstall(boolean forced) {
         PluginDescriptor descriptor = unit.descriptor();
         if (run != null) {
-            refuseInUse(host.activators().dependentsBlockingForcedUninstall(descriptor), "uninstalled", "");
+            refuseInUse(
+                    host.activators().dependentsBlockingForcedUninstall(descriptor),
+                    "uninstalled",
+                    "");
         }
         if (!forced) {
             refuseInUse(

@@ -41,7 +41,8 @@ public final class KeyScan {
      * @return false if its keys did not all fit, in which case the scan ends before this batch
      */
     public boolean add(ByteBuf batch, int index) {
-        boolean nothing = trail.advanceAndCheckDiscardable(batch, index) || BatchFormat.control(batch, index);
+        boolean nothing =
+                trail.advanceAndCheckDiscardable(batch, index) || BatchFormat.control(batch, index);
         if (!nothing && !keysOf(batch, index)) {
             return false;
         }

@@ -5,7 +5,6 @@ package io.mortise.kernel.partition;
 
 import io.mortise.kernel.partition.compaction.CompactionPlan;
 import io.mortise.kernel.partition.core.PartitionContext;
-
 import io.mortise.spi.Registration;
 
 import org.jspecify.annotations.Nullable;

@@ -3,11 +3,10 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.directory.LogDirectory;
+import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.engine.HostedEngine;
 import io.mortise.kernel.partition.engine.HostedEngines;
-import io.mortise.kernel.partition.core.PartitionContext;
-
-import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

@@ -3,31 +3,30 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.directory.Directories;
+import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.partition.callback.CallbackDispatchers;
 import io.mortise.kernel.partition.core.CommitRule;
 import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.partition.core.DamagedRanges;
 import io.mortise.kernel.partition.core.DiskGuard;
-import io.mortise.kernel.partition.engine.EngineFinder;
 import io.mortise.kernel.partition.core.EngineWriter;
-import io.mortise.kernel.partition.file.EpochFloor;
-import io.mortise.kernel.partition.settings.Generation;
+import io.mortise.kernel.partition.core.LocalCommitRule;
+import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.core.PartitionMetrics;
+import io.mortise.kernel.partition.engine.EngineFinder;
 import io.mortise.kernel.partition.engine.HostedEngine;
 import io.mortise.kernel.partition.engine.HostedEngines;
-import io.mortise.kernel.partition.core.LocalCommitRule;
 import io.mortise.kernel.partition.engine.LogDeletions;
 import io.mortise.kernel.partition.engine.LogLocation;
-import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.engine.Placements;
+import io.mortise.kernel.partition.engine.StorageContexts;
+import io.mortise.kernel.partition.file.EpochFloor;
+import io.mortise.kernel.partition.ring.RingMemory;
+import io.mortise.kernel.partition.settings.Generation;
 import io.mortise.kernel.partition.settings.PartitionInfo;
-import io.mortise.kernel.partition.core.PartitionMetrics;
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.partition.settings.PartitionSettings;
-import io.mortise.kernel.partition.engine.Placements;
-import io.mortise.kernel.partition.ring.RingMemory;
-import io.mortise.kernel.partition.engine.StorageContexts;
-
-import io.mortise.kernel.directory.Directories;
-import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
@@ -166,12 +165,14 @@ public final class LogHost implements AutoCloseable {
         this.placements = new Placements(context, engines);
         this.doomed = new LogDeletions(context, engines, placements);
         this.checks = new EngineChecks(context, engines);
-        this.kept = new LogsByDirectory(context, logs.values(), engines, doomed, this::onEngineOpened);
+        this.kept =
+                new LogsByDirectory(context, logs.values(), engines, doomed, this::onEngineOpened);
         this.compactor = new Compactor(context, logs.values());
         var replay = new ReplayBound(logs.values(), options);
         this.maintenance =
                 List.of(
-                        scheduler.repeat(this::evictIdleChunks, Math.max(1, options.idleNanos() / 2)),
+                        scheduler.repeat(
+                                this::evictIdleChunks, Math.max(1, options.idleNanos() / 2)),
                         scheduler.repeat(replay::enforce, Math.max(1, options.idleNanos() / 3)),
                         scheduler.repeat(this::retain, options.retentionNanos()),
                         scheduler.repeat(compactor::run, options.compactionNanos()));

@@ -3,13 +3,12 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.directory.Directories;
+import io.mortise.kernel.directory.LogDirectory;
+import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.engine.HostedEngine;
 import io.mortise.kernel.partition.engine.HostedEngines;
 import io.mortise.kernel.partition.engine.LogDeletions;
-import io.mortise.kernel.partition.core.PartitionContext;
-
-import io.mortise.kernel.directory.Directories;
-import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Partition;
 

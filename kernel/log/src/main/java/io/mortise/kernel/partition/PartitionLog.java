@@ -4,22 +4,21 @@
 package io.mortise.kernel.partition;
 
 import io.mortise.kernel.partition.callback.AdvanceListeners;
-import io.mortise.kernel.partition.core.AppendCheck;
-import io.mortise.kernel.partition.engine.EngineFinder;
-import io.mortise.kernel.partition.retention.ExtentThinning;
 import io.mortise.kernel.partition.callback.ForeignExecutors;
-import io.mortise.kernel.partition.settings.Generation;
-import io.mortise.kernel.partition.engine.GenerationChain;
 import io.mortise.kernel.partition.compaction.LogCompaction;
+import io.mortise.kernel.partition.core.AppendCheck;
+import io.mortise.kernel.partition.core.LogStateMachine;
+import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.core.Sequencer;
+import io.mortise.kernel.partition.engine.EngineFinder;
+import io.mortise.kernel.partition.engine.GenerationChain;
 import io.mortise.kernel.partition.lifecycle.LogControl;
 import io.mortise.kernel.partition.read.LogReads;
-import io.mortise.kernel.partition.core.LogStateMachine;
+import io.mortise.kernel.partition.retention.ExtentThinning;
 import io.mortise.kernel.partition.retention.LogTrimming;
-import io.mortise.kernel.partition.core.PartitionContext;
-import io.mortise.kernel.partition.settings.PartitionInfo;
 import io.mortise.kernel.partition.retention.RetentionHolds;
-import io.mortise.kernel.partition.core.Sequencer;
-
+import io.mortise.kernel.partition.settings.Generation;
+import io.mortise.kernel.partition.settings.PartitionInfo;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.kernel.record.UnwatchedReads;
 import io.mortise.spi.LogId;

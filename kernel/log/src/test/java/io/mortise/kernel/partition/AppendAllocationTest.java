@@ -3,12 +3,11 @@
 
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.partition.settings.PartitionOptions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition.AppendCallback;
 import io.mortise.spi.broker.Partition.Origin;

@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition;
 
 import io.mortise.kernel.partition.settings.PartitionOptions;
-
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.spi.Durability;

@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition;
 
 import io.mortise.kernel.partition.read.SliceBytes;
-
 import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.spi.broker.FetchedBatches;

@@ -3,10 +3,9 @@
 
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.partition.settings.PartitionOptions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;

@@ -3,10 +3,9 @@
 
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.partition.settings.PartitionOptions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.record.BatchHeader;

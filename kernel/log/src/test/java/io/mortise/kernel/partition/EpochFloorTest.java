@@ -2,12 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.partition.file.EpochFloor;
-import io.mortise.kernel.partition.settings.PartitionOptions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.kernel.partition.file.EpochFloor;
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
 import io.mortise.spi.runtime.StorageFile;
 import io.mortise.spi.testing.VolatileFileLayer;

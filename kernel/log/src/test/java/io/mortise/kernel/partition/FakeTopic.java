@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition;
 
 import io.mortise.kernel.partition.settings.GenerationalTopic;
-
 import io.mortise.spi.Durability;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;

@@ -3,12 +3,11 @@
 
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.partition.engine.GenerationFile;
-import io.mortise.kernel.partition.core.LogStateMachine;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.kernel.partition.core.LogStateMachine;
+import io.mortise.kernel.partition.engine.GenerationFile;
 import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;

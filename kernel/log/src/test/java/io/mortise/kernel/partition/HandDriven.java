@@ -3,12 +3,11 @@
 
 package io.mortise.kernel.partition;
 
+import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.partition.core.CommitRule;
 import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.core.LocalCommitRule;
 import io.mortise.kernel.partition.settings.PartitionOptions;
-
-import io.mortise.kernel.directory.Directories;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;

@@ -3,10 +3,9 @@
 
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.partition.read.HeaderWalk;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.partition.read.HeaderWalk;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.runtime.FileLayer.OpenMode;

@@ -3,13 +3,12 @@
 
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.partition.settings.PartitionOptions;
-import io.mortise.kernel.partition.producer.PartitionState;
-import io.mortise.kernel.partition.lifecycle.StateFile;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.kernel.partition.lifecycle.StateFile;
+import io.mortise.kernel.partition.producer.PartitionState;
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

@@ -3,12 +3,11 @@
 
 package io.mortise.kernel.partition;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mortise.kernel.partition.core.CommitRule;
 import io.mortise.kernel.partition.core.LocalCommitRule;
 import io.mortise.kernel.partition.settings.PartitionOptions;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

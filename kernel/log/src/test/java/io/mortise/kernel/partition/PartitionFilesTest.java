@@ -3,10 +3,9 @@
 
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.partition.file.PartitionFiles;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.partition.file.PartitionFiles;
 import io.mortise.spi.LogId;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;

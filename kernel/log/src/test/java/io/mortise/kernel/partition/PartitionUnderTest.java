@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition;
 
 import io.mortise.kernel.partition.compaction.CompactionPlan;
-
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AckLevel;

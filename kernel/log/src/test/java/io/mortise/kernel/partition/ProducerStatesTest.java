@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.partition.producer.ProducerStates;
-
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.kernel.partition.producer.ProducerStates;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,11 +3,10 @@
 
 package io.mortise.kernel.partition;
 
-import io.mortise.kernel.partition.settings.PartitionOptions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.partition.MemoryEngine.Failure;
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.spi.Reason;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition.AppendResult;

@@ -11,7 +11,8 @@ package io.mortise.kernel.metadata;
  * @param hash the bundle's hash, as {@code sha256:} and 64 hexadecimal digits, or empty for the
  *     shipped bundle
  */
-public record PluginEntry(String id, String kind, String version, String hash, DesiredState wanted) {
+public record PluginEntry(
+        String id, String kind, String version, String hash, DesiredState wanted) {
     /** The desired state. */
     public enum DesiredState {
         ACTIVE,

@@ -53,7 +53,8 @@ public final class AdminHttp implements AdminProvider {
         connections.add(connection.channel());
         ChannelPipeline pipeline = connection.channel().pipeline();
         var callers =
-                new CallerResolver(context.administration(), context.broker().security(), connection);
+                new CallerResolver(
+                        context.administration(), context.broker().security(), connection);
         var gate = new CallerGate(callers);
         var bodies =
                 new BodyMemory(

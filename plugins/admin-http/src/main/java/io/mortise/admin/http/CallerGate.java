@@ -83,7 +83,9 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
             return;
         } else if (isPublic(new QueryStringDecoder(request.uri()).rawPath())) {
             Runnable close = context::close;
-            idle = context.executor().schedule(close, UNAUTHENTICATED_IDLE_SECONDS, TimeUnit.SECONDS);
+            idle =
+                    context.executor()
+                            .schedule(close, UNAUTHENTICATED_IDLE_SECONDS, TimeUnit.SECONDS);
             admit(context, request, null);
             return;
         }

@@ -341,7 +341,11 @@ final class MemoryLog implements LogStorage {
     }
 
     private void fill(
-            ReplacementBlocks fresh, List<MemoryBlock> old, long from, long to, List<ByteBuffer> batches)
+            ReplacementBlocks fresh,
+            List<MemoryBlock> old,
+            long from,
+            long to,
+            List<ByteBuffer> batches)
             throws IOException {
         MemoryBlock first = old.getFirst();
         MemoryBlock last = old.getLast();

@@ -37,7 +37,8 @@ final class ReplacementExtents {
      * Computes the extents from the old batches up to {@code end}, with the new batches in place of
      * the replaced range.
      */
-    void measure(BatchHeaderIterator old, List<ByteBuffer> batches, long end) throws RocksDBException {
+    void measure(BatchHeaderIterator old, List<ByteBuffer> batches, long end)
+            throws RocksDBException {
         boolean replaced = false;
         for (; old.isValid() && old.lastOffset() < end; old.next()) {
             if (!replaced && old.lastOffset() >= from) {

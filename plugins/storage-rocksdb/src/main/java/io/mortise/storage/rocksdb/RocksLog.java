@@ -451,7 +451,8 @@ final class RocksLog implements LogStorage {
             Database database, List<LogExtent> old, long from, long to, List<ByteBuffer> batches)
             throws RocksDBException, IOException {
         var fresh =
-                new ReplacementExtents(name, old.getFirst().baseOffset(), config.extentBytes(), from, to);
+                new ReplacementExtents(
+                        name, old.getFirst().baseOffset(), config.extentBytes(), from, to);
         try (var walk = new BatchHeaderIterator(database, number, old.getFirst().baseOffset())) {
             fresh.measure(walk, batches, old.getLast().endOffset());
         }

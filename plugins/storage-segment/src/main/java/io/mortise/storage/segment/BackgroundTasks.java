@@ -40,7 +40,8 @@ final class BackgroundTasks {
     private final LogPacker packer;
     private final Packs packs;
     private final SegmentEngine engine;
-    private final ConcurrentSkipListMap<Long, SegmentLog> pendingLogs = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Long, SegmentLog> pendingLogs =
+            new ConcurrentSkipListMap<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final ReentrantLock running = new ReentrantLock();
     private volatile boolean stopped;

@@ -80,7 +80,11 @@ final class CommitLog {
 
     private volatile boolean nextWanted;
 
-    CommitLog(FileLayer files, RandomGenerator random, SegmentSettings settings, EngineMetrics metrics) {
+    CommitLog(
+            FileLayer files,
+            RandomGenerator random,
+            SegmentSettings settings,
+            EngineMetrics metrics) {
         this.files = files;
         this.random = random;
         this.settings = settings;
@@ -196,8 +200,7 @@ final class CommitLog {
 
     /** Returns true if the live data of the oldest file should be copied out. */
     boolean full() {
-        return !old.isEmpty()
-                && (bytes() > settings.commitLogBytes() || old.size() > MAX_FILES);
+        return !old.isEmpty() && (bytes() > settings.commitLogBytes() || old.size() > MAX_FILES);
     }
 
     long bytes() {

@@ -393,7 +393,8 @@ final class Extent {
      */
     boolean needsPreallocation(int extentBytes) {
         long free = allocated - ExtentFile.DATA - touchedEnd;
-        return free < Math.min(touchedEnd, MAX_PREALLOCATED_BYTES) / 2 && allocated < greatest(extentBytes);
+        return free < Math.min(touchedEnd, MAX_PREALLOCATED_BYTES) / 2
+                && allocated < greatest(extentBytes);
     }
 
     /**

@@ -544,7 +544,8 @@ final class LogRecovery implements Runnable {
     private void overlay(DataFrame frame, int skip) {
         Extent extent = current;
         int length = frame.length() - skip;
-        if (extent == null || (!extent.hasFile && (long) extent.size + length > MAX_VIRTUAL_EXTENT_BYTES)) {
+        if (extent == null
+                || (!extent.hasFile && (long) extent.size + length > MAX_VIRTUAL_EXTENT_BYTES)) {
             requireNoOpenFile();
             extent = new Extent(seed.number, cursor);
             log.extents.add(extent);

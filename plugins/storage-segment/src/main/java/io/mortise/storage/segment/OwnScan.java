@@ -233,6 +233,7 @@ final class OwnScan {
     private DamagedRangeException corrupt(long bad, int position, Place behind) {
         String path = range.file().file().path();
         long filePosition = (long) ExtentFile.DATA + position;
-        return DamagedRangeException.batches(log, path, filePosition, new Place(bad, position), behind);
+        return DamagedRangeException.batches(
+                log, path, filePosition, new Place(bad, position), behind);
     }
 }

@@ -21,7 +21,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Manages the engine's packs. A pack is deleted once no log references it and a checkpoint that
- * does not list it is durable. Guarded by the lock of {@link BackgroundTasks} once the engine is open.
+ * does not list it is durable. Guarded by the lock of {@link BackgroundTasks} once the engine is
+ * open.
  *
  * <p>A log treats a piece of a pack like a piece of the commit log, as an entry in its overlay, so
  * reading, truncating, replacing and copying use the same code for both. When a log gets an extent

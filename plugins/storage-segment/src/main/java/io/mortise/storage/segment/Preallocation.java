@@ -22,8 +22,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Fills files with zeros in the background, before the writer needs the space: the next commit
  * file, and the extent files of logs with large DISK rounds. One task runs at a time. It is
- * separate from {@link BackgroundTasks}, whose steps may take longer than the writer's remaining space
- * lasts.
+ * separate from {@link BackgroundTasks}, whose steps may take longer than the writer's remaining
+ * space lasts.
  *
  * <p>Forcing a growing file also forces its metadata, which takes about twice as long as
  * overwriting zeros. If the writer wrote the zeros itself, it would delay all logs on the disk.

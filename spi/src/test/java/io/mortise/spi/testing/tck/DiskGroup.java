@@ -54,7 +54,8 @@ abstract class DiskGroup extends Group {
         }
     }
 
-    private static void appendUntilRefused(TestEnvironment world, LogStorage log) throws IOException {
+    private static void appendUntilRefused(TestEnvironment world, LogStorage log)
+            throws IOException {
         for (int i = 0; i < 640; i++) {
             TestBatches.append(log, EPOCH, 1, 100_000, i);
             world.round();

@@ -142,7 +142,8 @@ abstract class PromiseGroup extends Group {
         world.engine().force();
         if (level == Durability.DISK) {
             world.crash();
-            assertThat(world.engine().logs()).containsExactlyInAnyOrder(TestEnvironment.id(1), later);
+            assertThat(world.engine().logs())
+                    .containsExactlyInAnyOrder(TestEnvironment.id(1), later);
             second = world.engine().openLog(later, EPOCH, config);
             assertThat(world.log(1, level).endOffset()).isEqualTo(5);
         }

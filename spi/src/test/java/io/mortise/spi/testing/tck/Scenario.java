@@ -171,7 +171,11 @@ final class Scenario {
         batches.add(new Batch(before.end, end, bytes));
         states.put(log, new State(true, before.start, batches, end, before.promised));
         storage(log)
-                .append(TestEnvironment.EPOCH, before.end, end, ByteBuffer.wrap(bytes).asReadOnlyBuffer());
+                .append(
+                        TestEnvironment.EPOCH,
+                        before.end,
+                        end,
+                        ByteBuffer.wrap(bytes).asReadOnlyBuffer());
     }
 
     void flush() throws IOException {
@@ -255,7 +259,9 @@ final class Scenario {
     }
 
     private byte[] bytes(long base, int records, int size) {
-        return TestBatches.batch(base, TestEnvironment.EPOCH, records, size, 1000 + base, ++appended).array();
+        return TestBatches.batch(
+                        base, TestEnvironment.EPOCH, records, size, 1000 + base, ++appended)
+                .array();
     }
 
     void closeEngine() throws IOException {

@@ -120,7 +120,10 @@ abstract class UnloadGroup extends Group {
         for (int i = 0; i < 2; i++) {
             try (StorageEngine engine = harness.open()) {
                 LogStorage log =
-                        engine.openLog(TestEnvironment.id(1), EPOCH, new LogConfig(strongest(), 10_000, 0));
+                        engine.openLog(
+                                TestEnvironment.id(1),
+                                EPOCH,
+                                new LogConfig(strongest(), 10_000, 0));
                 TestBatches.append(log, EPOCH, 1, 50_000, 1);
                 engine.flush();
                 engine.force();

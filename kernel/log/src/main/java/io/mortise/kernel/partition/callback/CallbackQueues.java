@@ -28,7 +28,8 @@ public final class CallbackQueues {
     }
 
     /** Adds a callback and returns its queue. */
-    public CallbackQueue add(Executor executor, long endOffset, AckLevel level, AppendCallback callback) {
+    public CallbackQueue add(
+            Executor executor, long endOffset, AckLevel level, AppendCallback callback) {
         CallbackQueue queue = of(executor);
         queue.add(executor, endOffset, level, callback);
         return queue;
@@ -41,7 +42,8 @@ public final class CallbackQueues {
             }
         }
         if (queues.length >= PRUNE_THRESHOLD) {
-            queues = Arrays.stream(queues).filter(it -> !it.isEmpty()).toArray(CallbackQueue[]::new);
+            queues =
+                    Arrays.stream(queues).filter(it -> !it.isEmpty()).toArray(CallbackQueue[]::new);
         }
         var queue = new CallbackQueue(owner, dispatchers.of(executor));
         queues = Arrays.copyOf(queues, queues.length + 1);
@@ -53,7 +55,8 @@ public final class CallbackQueues {
      * Registers each queue that has callbacks ready with its dispatcher, and adds those dispatchers
      * to {@code touched}.
      */
-    public void scheduleReady(long writtenOffset, long durableOffset, List<CallbackDispatcher> touched) {
+    public void scheduleReady(
+            long writtenOffset, long durableOffset, List<CallbackDispatcher> touched) {
         for (CallbackQueue queue : queues) {
             CallbackDispatcher dispatcher = queue.scheduleIfReady(writtenOffset, durableOffset);
             if (dispatcher != null && !touched.contains(dispatcher)) {

@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition.compaction;
 
 import io.mortise.kernel.partition.settings.CompactionSettings;
-
 import io.mortise.spi.storage.LogExtent;
 
 import org.jspecify.annotations.Nullable;

@@ -3,16 +3,15 @@
 
 package io.mortise.kernel.partition.compaction;
 
-import io.mortise.kernel.partition.lifecycle.LogControl;
-import io.mortise.kernel.partition.core.LogStateMachine;
-import io.mortise.kernel.partition.retention.LogTrimming;
-import io.mortise.kernel.partition.core.PartitionContext;
-import io.mortise.kernel.partition.read.SliceBytes;
-
 import io.mortise.kernel.compaction.BatchFilter;
 import io.mortise.kernel.compaction.KeyOffsets;
 import io.mortise.kernel.compaction.KeyScan;
 import io.mortise.kernel.compaction.TransactionTracker;
+import io.mortise.kernel.partition.core.LogStateMachine;
+import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.lifecycle.LogControl;
+import io.mortise.kernel.partition.read.SliceBytes;
+import io.mortise.kernel.partition.retention.LogTrimming;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.LogExtent;
 import io.mortise.spi.storage.LogSlice;
@@ -114,7 +113,8 @@ final class CompactionRun {
     private void collectKeys(CompactionPlan plan) throws IOException {
         long begin = plan.dirtyFrom();
         var scan =
-                new KeyScan(keys, trail(begin, plan.end()), begin, allocator(), maxDecompressedBytes());
+                new KeyScan(
+                        keys, trail(begin, plan.end()), begin, allocator(), maxDecompressedBytes());
         boolean all = walk(begin, plan.end(), (batches, at) -> scan.add(batch(batches, at), 0));
         if (all) {
             keys.markScanned(plan.end() - 1);

@@ -3,16 +3,15 @@
 
 package io.mortise.kernel.partition.compaction;
 
-import io.mortise.kernel.partition.settings.CompactionSettings;
-import io.mortise.kernel.partition.lifecycle.LogControl;
-import io.mortise.kernel.partition.core.LogStateMachine;
-import io.mortise.kernel.partition.retention.LogTrimming;
-import io.mortise.kernel.partition.core.PartitionContext;
-import io.mortise.kernel.partition.file.PartitionFiles;
-import io.mortise.kernel.partition.read.SliceBytes;
-
 import io.mortise.kernel.compaction.KeyOffsets;
 import io.mortise.kernel.directory.SmallFile;
+import io.mortise.kernel.partition.core.LogStateMachine;
+import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.file.PartitionFiles;
+import io.mortise.kernel.partition.lifecycle.LogControl;
+import io.mortise.kernel.partition.read.SliceBytes;
+import io.mortise.kernel.partition.retention.LogTrimming;
+import io.mortise.kernel.partition.settings.CompactionSettings;
 import io.mortise.spi.LogId;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.LogStorage;

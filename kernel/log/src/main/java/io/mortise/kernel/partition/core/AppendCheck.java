@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition.core;
 
 import io.mortise.kernel.partition.settings.PartitionSettings;
-
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -19,7 +18,8 @@ public final class AppendCheck {
     private AppendCheck() {}
 
     /** Returns the reason to refuse {@code batches}, or null if they are valid. */
-    public static @Nullable Refusal refusal(ByteBuf batches, Origin origin, PartitionSettings settings) {
+    public static @Nullable Refusal refusal(
+            ByteBuf batches, Origin origin, PartitionSettings settings) {
         int at = batches.readerIndex();
         int end = batches.writerIndex();
         if (at == end) {

@@ -3,11 +3,10 @@
 
 package io.mortise.kernel.partition.core;
 
-import io.mortise.kernel.partition.callback.CallbackDispatcher;
-import io.mortise.kernel.partition.ring.RingMemory;
-
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectory;
+import io.mortise.kernel.partition.callback.CallbackDispatcher;
+import io.mortise.kernel.partition.ring.RingMemory;
 import io.mortise.kernel.runtime.BatchingDelay;
 import io.mortise.spi.Durability;
 import io.mortise.spi.plugin.Metrics;
@@ -41,8 +40,8 @@ public final class EngineWriter implements Runnable {
     private static final long BATCHING_DELAY_NANOS = 1_000_000;
 
     /**
-     * The maximum batching delay as a multiple of {@link #BATCHING_DELAY_NANOS}. It is small enough to have
-     * little effect on message latency.
+     * The maximum batching delay as a multiple of {@link #BATCHING_DELAY_NANOS}. It is small enough
+     * to have little effect on message latency.
      */
     private static final int MOST_RESTS = 4;
 

@@ -3,22 +3,21 @@
 
 package io.mortise.kernel.partition.core;
 
-import io.mortise.kernel.partition.ring.CachedBatches;
+import io.mortise.kernel.compaction.LastBatches;
 import io.mortise.kernel.partition.callback.CallbackDispatcher;
 import io.mortise.kernel.partition.callback.CallbackQueue;
-import io.mortise.kernel.partition.callback.CallbackQueues;
-import io.mortise.kernel.partition.ring.EmptyBatches;
-import io.mortise.kernel.partition.producer.LogState;
-import io.mortise.kernel.partition.settings.PartitionInfo;
-import io.mortise.kernel.partition.settings.PartitionOptions;
-import io.mortise.kernel.partition.producer.PartitionState;
-import io.mortise.kernel.partition.ring.Ring;
-import io.mortise.kernel.partition.ring.RingChunk;
-
-import io.mortise.kernel.compaction.LastBatches;
 import io.mortise.kernel.partition.callback.CallbackQueue.CallbackBatch;
+import io.mortise.kernel.partition.callback.CallbackQueues;
 import io.mortise.kernel.partition.core.CommitRule.Progress;
 import io.mortise.kernel.partition.core.Sequencer.MarkerAppend;
+import io.mortise.kernel.partition.producer.LogState;
+import io.mortise.kernel.partition.producer.PartitionState;
+import io.mortise.kernel.partition.ring.CachedBatches;
+import io.mortise.kernel.partition.ring.EmptyBatches;
+import io.mortise.kernel.partition.ring.Ring;
+import io.mortise.kernel.partition.ring.RingChunk;
+import io.mortise.kernel.partition.settings.PartitionInfo;
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

@@ -3,12 +3,11 @@
 
 package io.mortise.kernel.partition.core;
 
+import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.partition.callback.CallbackDispatchers;
 import io.mortise.kernel.partition.file.EpochFloor;
-import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.partition.ring.RingMemory;
-
-import io.mortise.kernel.directory.Directories;
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.MemoryBudget;

@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition.core;
 
 import io.mortise.kernel.partition.ring.RingMemory;
-
 import io.mortise.spi.Reason;
 import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.Metrics;

@@ -3,15 +3,14 @@
 
 package io.mortise.kernel.partition.core;
 
-import io.mortise.kernel.partition.ring.BatchStamp;
 import io.mortise.kernel.partition.producer.LogState;
-import io.mortise.kernel.partition.settings.PartitionInfo;
-import io.mortise.kernel.partition.settings.PartitionOptions;
-import io.mortise.kernel.partition.ring.Ring;
-import io.mortise.kernel.partition.ring.RingChunk;
-
 import io.mortise.kernel.partition.producer.ProducerStates.DuplicateBatch;
 import io.mortise.kernel.partition.producer.ProducerStates.Verdict;
+import io.mortise.kernel.partition.ring.BatchStamp;
+import io.mortise.kernel.partition.ring.Ring;
+import io.mortise.kernel.partition.ring.RingChunk;
+import io.mortise.kernel.partition.settings.PartitionInfo;
+import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

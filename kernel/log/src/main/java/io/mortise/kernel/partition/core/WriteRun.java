@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition.core;
 
 import io.mortise.kernel.partition.ring.RingChunk;
-
 import io.mortise.spi.Durability;
 import io.mortise.spi.storage.LogStorage;
 

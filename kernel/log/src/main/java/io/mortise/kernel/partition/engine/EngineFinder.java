@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition.engine;
 
 import io.mortise.kernel.partition.settings.Generation;
-
 import io.mortise.spi.LogId;
 
 import java.io.IOException;

@@ -3,9 +3,9 @@
 
 package io.mortise.kernel.partition.engine;
 
-import io.mortise.kernel.partition.settings.Generation;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.partition.settings.Generation;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -3,14 +3,13 @@
 
 package io.mortise.kernel.partition.engine;
 
-import io.mortise.kernel.partition.settings.Generation;
+import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.engine.GenerationChain.Link;
+import io.mortise.kernel.partition.settings.Generation;
 import io.mortise.kernel.partition.settings.PartitionInfo;
 import io.mortise.kernel.partition.settings.PartitionSettings;
-
-import io.mortise.kernel.directory.LogDirectory;
-import io.mortise.kernel.partition.engine.GenerationChain.Link;
 import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.RefusedException;
@@ -257,7 +256,8 @@ public final class Generations {
      * @throws IOException if the generation was not started; if {@link #known} then returns false,
      *     the outcome is unknown and the partition must be reopened
      */
-    public void begin(GenerationChain chain, PartitionSettings settings, int epoch) throws IOException {
+    public void begin(GenerationChain chain, PartitionSettings settings, int epoch)
+            throws IOException {
         HostedEngine hosted = engine(settings.engine());
         long start = chain.endOffset();
         var next = new Generation(settings.generation(), settings.engine(), start);

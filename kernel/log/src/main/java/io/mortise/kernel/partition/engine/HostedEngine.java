@@ -3,9 +3,8 @@
 
 package io.mortise.kernel.partition.engine;
 
-import io.mortise.kernel.partition.core.EngineWriter;
-
 import io.mortise.kernel.directory.LogDirectory;
+import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.storage.StorageEngine;

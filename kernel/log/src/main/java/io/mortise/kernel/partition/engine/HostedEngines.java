@@ -3,10 +3,9 @@
 
 package io.mortise.kernel.partition.engine;
 
+import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.core.PartitionContext;
-
-import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

@@ -3,10 +3,9 @@
 
 package io.mortise.kernel.partition.engine;
 
+import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.settings.PartitionInfo;
-
-import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.spi.LogId;
 
 import org.slf4j.Logger;

@@ -3,11 +3,10 @@
 
 package io.mortise.kernel.partition.engine;
 
-import io.mortise.kernel.partition.settings.Generation;
-import io.mortise.kernel.partition.core.PartitionContext;
-import io.mortise.kernel.partition.settings.PartitionInfo;
-
 import io.mortise.kernel.directory.LogDirectory;
+import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.settings.Generation;
+import io.mortise.kernel.partition.settings.PartitionInfo;
 import io.mortise.spi.LogId;
 
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,8 @@
 /**
  * The running storage engines, and the engine and directory that store each generation of a log.
  *
- * <p>Imports {@code directory}, {@code partition.core}, {@code partition.file}, {@code partition.settings}.
+ * <p>Imports {@code directory}, {@code partition.core}, {@code partition.file}, {@code
+ * partition.settings}.
  */
 @NullMarked
 package io.mortise.kernel.partition.engine;

@@ -15,7 +15,8 @@ import io.mortise.spi.runtime.FileLayer;
 public final class PartitionFiles {
     private PartitionFiles() {}
 
-    public static SmallFile file(FileLayer states, LogId id, String ending, int magic, int version) {
+    public static SmallFile file(
+            FileLayer states, LogId id, String ending, int magic, int version) {
         String name = id.topicId() + "-" + id.partition() + ending;
         return new SmallFile(states, Integer.toString(folder(id)), name, magic, version);
     }

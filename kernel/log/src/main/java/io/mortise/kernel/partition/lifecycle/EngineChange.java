@@ -4,12 +4,11 @@
 package io.mortise.kernel.partition.lifecycle;
 
 import io.mortise.kernel.partition.core.EngineWriter;
-import io.mortise.kernel.partition.engine.GenerationChain;
-import io.mortise.kernel.partition.engine.Generations;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.engine.GenerationChain;
+import io.mortise.kernel.partition.engine.Generations;
 import io.mortise.kernel.partition.settings.PartitionSettings;
-
 import io.mortise.spi.Durability;
 
 import org.jspecify.annotations.Nullable;
@@ -154,7 +153,8 @@ final class EngineChange {
         LOG.error("Cannot move {} to its new storage engine; the move will be retried", log, cause);
         if (generations.known()) {
             resumeOnCurrentEngine(open);
-            context.scheduler().schedule(control::lockAndApplySettings, control.longestDelayNanos());
+            context.scheduler()
+                    .schedule(control::lockAndApplySettings, control.longestDelayNanos());
         } else {
             // Do not write the held appends to a log in which a restart might not find them.
             finish();

@@ -3,17 +3,16 @@
 
 package io.mortise.kernel.partition.lifecycle;
 
-import io.mortise.kernel.partition.engine.EngineFinder;
+import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.partition.core.EngineWriter;
-import io.mortise.kernel.partition.engine.GenerationChain;
-import io.mortise.kernel.partition.engine.Generations;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
-import io.mortise.kernel.partition.settings.PartitionSettings;
-import io.mortise.kernel.partition.producer.PartitionState;
+import io.mortise.kernel.partition.engine.EngineFinder;
+import io.mortise.kernel.partition.engine.GenerationChain;
+import io.mortise.kernel.partition.engine.Generations;
 import io.mortise.kernel.partition.engine.PlaceFile;
-
-import io.mortise.kernel.directory.LogDirectory;
+import io.mortise.kernel.partition.producer.PartitionState;
+import io.mortise.kernel.partition.settings.PartitionSettings;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -105,7 +104,8 @@ public final class LogControl {
     }
 
     /** Runs an operation while no other one opens, closes or restructures the log. */
-    public <T extends @Nullable Object> T callExclusively(Operation<T> operation) throws IOException {
+    public <T extends @Nullable Object> T callExclusively(Operation<T> operation)
+            throws IOException {
         lock.lock();
         try {
             return operation.run(storage);

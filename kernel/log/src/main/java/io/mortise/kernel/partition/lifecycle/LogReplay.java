@@ -4,10 +4,9 @@
 package io.mortise.kernel.partition.lifecycle;
 
 import io.mortise.kernel.partition.core.DamagedRanges;
+import io.mortise.kernel.partition.producer.PartitionState;
 import io.mortise.kernel.partition.read.HeaderWalk;
 import io.mortise.kernel.partition.settings.PartitionInfo;
-import io.mortise.kernel.partition.producer.PartitionState;
-
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.CorruptLogException;

@@ -3,10 +3,9 @@
 
 package io.mortise.kernel.partition.lifecycle;
 
+import io.mortise.kernel.directory.SmallFile;
 import io.mortise.kernel.partition.file.PartitionFiles;
 import io.mortise.kernel.partition.producer.PartitionState;
-
-import io.mortise.kernel.directory.SmallFile;
 import io.mortise.spi.LogId;
 import io.mortise.spi.runtime.FileLayer;
 

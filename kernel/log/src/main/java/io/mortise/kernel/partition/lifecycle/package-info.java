@@ -3,7 +3,9 @@
 /**
  * The blocking operations on a log: opening, recovering, changing engines, closing and deleting.
  *
- * <p>Imports {@code directory}, {@code partition.core}, {@code partition.engine}, {@code partition.file}, {@code partition.producer}, {@code partition.read}, {@code partition.settings}, {@code record}.
+ * <p>Imports {@code directory}, {@code partition.core}, {@code partition.engine}, {@code
+ * partition.file}, {@code partition.producer}, {@code partition.read}, {@code partition.settings},
+ * {@code record}.
  */
 @NullMarked
 package io.mortise.kernel.partition.lifecycle;

@@ -28,7 +28,8 @@ public final class HeaderWalk {
      * @param visitor receives a borrowed buffer and the index of a batch header in it; for a
      *     control batch, the buffer contains the whole batch
      */
-    public static void over(LogSlice.Part part, ObjIntConsumer<ByteBuffer> visitor) throws IOException {
+    public static void over(LogSlice.Part part, ObjIntConsumer<ByteBuffer> visitor)
+            throws IOException {
         switch (part) {
             case LogSlice.Memory memory -> inMemory(memory.bytes().duplicate(), visitor);
             case LogSlice.Region region -> inFile(region, visitor);

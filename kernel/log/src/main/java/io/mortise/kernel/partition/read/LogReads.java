@@ -6,7 +6,6 @@ package io.mortise.kernel.partition.read;
 import io.mortise.kernel.partition.callback.ForeignExecutors;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
-
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -214,7 +213,8 @@ public final class LogReads {
         };
     }
 
-    public void offsetForTimestamp(long timestampMillis, Executor executor, TimestampCallback callback) {
+    public void offsetForTimestamp(
+            long timestampMillis, Executor executor, TimestampCallback callback) {
         search(executor, callback, search -> search.firstAtOrAfter(timestampMillis));
     }
 

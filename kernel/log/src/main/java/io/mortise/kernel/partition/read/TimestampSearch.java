@@ -5,7 +5,6 @@ package io.mortise.kernel.partition.read;
 
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
-
 import io.mortise.kernel.record.Decompressor;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.spi.Reason;

@@ -3,7 +3,6 @@
 package io.mortise.kernel.partition.retention;
 
 import io.mortise.kernel.partition.read.SliceBytes;
-
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.LogSlice;
 import io.mortise.spi.storage.LogStorage;
@@ -38,7 +37,8 @@ public final class ExtentThinning {
     }
 
     /** Drops the batches of a range that contain none of the sorted offsets in {@code needed}. */
-    public static void run(LogTrimming trimming, LogStorage storage, long start, long end, long[] needed)
+    public static void run(
+            LogTrimming trimming, LogStorage storage, long start, long end, long[] needed)
             throws IOException {
         var thinning = new ExtentThinning(start, needed);
         if (thinning.scan(storage, end) && thinning.droppedBytes > thinning.keptBytes) {

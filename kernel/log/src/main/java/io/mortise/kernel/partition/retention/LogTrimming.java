@@ -3,12 +3,11 @@
 
 package io.mortise.kernel.partition.retention;
 
-import io.mortise.kernel.partition.engine.GenerationChain;
-import io.mortise.kernel.partition.lifecycle.LogControl;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.engine.GenerationChain;
+import io.mortise.kernel.partition.lifecycle.LogControl;
 import io.mortise.kernel.partition.settings.PartitionSettings;
-
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -65,7 +64,8 @@ public final class LogTrimming {
      * @param open the log from which the range was read
      * @throws IllegalStateException if that log has since been closed or reopened
      */
-    public void replace(LogStorage open, long from, long to, List<ByteBuffer> batches) throws IOException {
+    public void replace(LogStorage open, long from, long to, List<ByteBuffer> batches)
+            throws IOException {
         control.callExclusively(
                 current -> {
                     if (!open.equals(current)) {

@@ -3,9 +3,8 @@
 
 package io.mortise.kernel.partition.retention;
 
-import io.mortise.kernel.partition.settings.PartitionSettings;
 import io.mortise.kernel.partition.read.SliceBytes;
-
+import io.mortise.kernel.partition.settings.PartitionSettings;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.LogExtent;
 import io.mortise.spi.storage.LogSlice;

@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition.retention;
 
 import io.mortise.kernel.partition.settings.PartitionSettings;
-
 import io.mortise.spi.storage.LogExtent;
 
 import java.util.List;

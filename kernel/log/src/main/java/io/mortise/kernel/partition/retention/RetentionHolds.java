@@ -5,7 +5,6 @@ package io.mortise.kernel.partition.retention;
 
 import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.core.PartitionMetrics;
-
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.RetentionHold;
@@ -49,7 +48,8 @@ public final class RetentionHolds {
         this.metrics = context.metrics();
     }
 
-    public RetentionHold add(long offset, RetentionHold.Policy policy, RetentionHold.Holder holder) {
+    public RetentionHold add(
+            long offset, RetentionHold.Policy policy, RetentionHold.Holder holder) {
         var hold = new Hold(offset, policy, holder);
         holds.add(hold);
         return hold;

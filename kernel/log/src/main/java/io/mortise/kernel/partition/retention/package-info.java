@@ -3,7 +3,8 @@
 /**
  * Removes records by age, size or request, and keeps those that readers hold.
  *
- * <p>Imports {@code partition.core}, {@code partition.engine}, {@code partition.lifecycle}, {@code partition.read}, {@code partition.settings}.
+ * <p>Imports {@code partition.core}, {@code partition.engine}, {@code partition.lifecycle}, {@code
+ * partition.read}, {@code partition.settings}.
  */
 @NullMarked
 package io.mortise.kernel.partition.retention;

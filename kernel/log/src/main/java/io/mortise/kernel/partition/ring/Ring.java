@@ -21,7 +21,11 @@ public final class Ring {
     private volatile int nextChunkBytes;
     private volatile RingChunk[] chunks = NONE;
 
-    public Ring(RingChunk.Owner owner, RingMemory memory, int smallestChunkBytes, int largestChunkBytes) {
+    public Ring(
+            RingChunk.Owner owner,
+            RingMemory memory,
+            int smallestChunkBytes,
+            int largestChunkBytes) {
         this.owner = owner;
         this.memory = memory;
         this.smallestChunkBytes = smallestChunkBytes;

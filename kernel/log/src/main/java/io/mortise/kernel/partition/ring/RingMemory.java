@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition.ring;
 
 import io.mortise.kernel.partition.callback.ForeignExecutors;
-
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;

@@ -82,7 +82,7 @@ public final class StartStep {
         return List.of(directory, scheduler, metrics, metadata, framework(data));
     }
 
-    /** As io.mortise.kernel.plugin.BundleSpace boots it. */
+    /** As io.mortise.kernel.plugin.OsgiFramework boots it. */
     private static Framework framework(Path data) throws IOException {
         Map<String, String> settings =
                 Map.of(

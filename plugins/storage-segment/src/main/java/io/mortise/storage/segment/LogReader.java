@@ -75,7 +75,7 @@ final class LogReader {
     /**
      * Like {@link #readAny}, for callers that handle damaged ranges themselves.
      *
-     * @throws DamagedBytes if a batch fails its check
+     * @throws DamagedRangeException if a batch fails its check
      */
     LogSlice readRaw(SegmentLog log, long offset, long limit, int maxBytes) throws IOException {
         return read(log, offset, limit, maxBytes, false);

@@ -52,9 +52,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 
 /** Share groups as Kafka's Java client meets them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -339,6 +341,34 @@ class ShareGroupsTest {
             producer.commitTransaction();
             clients.awaitStanding("dirty", "dirty-0 at 4 lag 0");
         }
+    }
+
+    @Test
+    void theLogWarnsOnceOfTheDefaultIsolationLevel(@TempDir Path data) throws Exception {
+        Logger logger = Logger.getLogger("io.mortise.protocol.kafka.coordinator.IsolationWarning");
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        logger.setFilter(record -> warnings.add(record.getMessage()));
+        try (var fresh =
+                        EmbeddedBroker.builder(data)
+                                .config(ShareClients.CONFIG)
+                                .plugins("storage-segment", "protocol-kafka")
+                                .start();
+                var own = new ShareClients(fresh.port("kafka"))) {
+            own.prepare("explicit", 1, "share.isolation.level=read_committed");
+            own.prepare("implicit", 2);
+            for (String group : List.of("explicit", "implicit")) {
+                own.produce(group, 0, 1);
+                try (var member = own.member(group)) {
+                    assertThat(values(poll(member, 1))).containsExactly("0");
+                }
+            }
+        } finally {
+            logger.setFilter(null);
+        }
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .contains("'implicit'", "share.isolation.level");
     }
 
     @Test

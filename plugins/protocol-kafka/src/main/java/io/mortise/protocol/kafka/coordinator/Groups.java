@@ -79,6 +79,7 @@ public final class Groups implements Elected, AutoCloseable {
     private final SystemTimerReaper timer;
     private final MetricsRegistry yammer = new MetricsRegistry();
     private final Metrics metrics = new Metrics();
+    private final IsolationWarning isolationWarning = new IsolationWarning();
 
     /**
      * Starts threads: the caller's context class loader must be the plugin's.
@@ -100,7 +101,9 @@ public final class Groups implements Elected, AutoCloseable {
                         groupConfig.extractGroupConfigMap(shareConfig), groupConfig, shareConfig);
         var shareState =
                 new QueuePersister(
-                        queues, new ShareConfigs(groupConfigs, shareConfig, queues.deadLetters()));
+                        queues,
+                        new ShareConfigs(groupConfigs, shareConfig, queues.deadLetters()),
+                        isolationWarning);
         Time time = new ClockTime(clock);
         writer = new LogPartitionWriter(log);
         timer = new SystemTimerReaper("kafka-group-timer", new SystemTimer("kafka-group-timer"));
@@ -169,6 +172,7 @@ public final class Groups implements Elected, AutoCloseable {
 
     /** The configs that are set on a group from now on; empty: none. */
     void configure(String groupId, Map<String, String> configs) {
+        isolationWarning.configured(groupId, configs);
         share.queues().deadLetters().setTopic(groupId, DeadLetterTopic.of(configs));
         service.updateGroupConfig(
                 groupId, Utils.mkProperties(GroupConfigs.forCoordinator(configs)));

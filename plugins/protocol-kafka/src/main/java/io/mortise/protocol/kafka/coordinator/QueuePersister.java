@@ -47,7 +47,7 @@ import java.util.function.BiFunction;
  * What Kafka's group coordinator asks about the partitions of share groups, answered by their
  * queues. Any thread.
  */
-record QueuePersister(ShareQueues queues, ShareConfigs configs)
+record QueuePersister(ShareQueues queues, ShareConfigs configs, IsolationWarning isolationWarning)
         implements Persister, PartitionMetadataClient {
     /** An offset of -1 comes with a heartbeat, any other from an administrator. */
     @Override
@@ -68,6 +68,7 @@ record QueuePersister(ShareQueues queues, ShareConfigs configs)
     }
 
     private CompletionStage<?> initialize(String group, PartitionId partition, long offset) {
+        isolationWarning.started(group);
         ShareSettings settings = configs.settings(group);
         if (offset != PartitionFactory.UNINITIALIZED_START_OFFSET) {
             return queues.reset(group, partition, offset, settings);

@@ -4,6 +4,7 @@ package io.mortise.protocol.amqp.host;
 
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
+import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.host.QueueSettings.DeadLetterTarget;
 import io.mortise.protocol.amqp.mapping.DeadLetter;
 import io.mortise.protocol.amqp.mapping.Deaths;
@@ -20,6 +21,7 @@ import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBuf;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -151,6 +153,7 @@ final class DeadLetters {
         Targets targets = found.without(cycling, host).admitted();
         if (!targets.refusing().isEmpty()) {
             if (targets.queues().isEmpty() || target.untilRouted()) {
+                targets.refusing().forEach(queue -> host.warnings().deadLetterHeld(queue.name()));
                 then.accept(false);
                 return;
             }
@@ -187,6 +190,9 @@ final class DeadLetters {
         private final QueueConsumer consumer;
         private boolean waiting;
         private boolean warned;
+
+        /** The expiration of the first expired letter: empty if it had none, null before it. */
+        private @Nullable String firstExpiration;
 
         Letters(DeclaredQueue queue) {
             this.queue = queue;
@@ -226,6 +232,9 @@ final class DeadLetters {
             long now = clock.wallMillis();
             mapping.load(delivery.stored());
             DeathReason reason = Objects.requireNonNull(delivery.death());
+            if (reason == DeathReason.EXPIRED) {
+                warnOfMixedExpirations();
+            }
             DeadLetter letter =
                     DeadLetter.of(
                             mapping,
@@ -236,6 +245,18 @@ final class DeadLetters {
                             now);
             publish(letter, target, delivery.stored().payload(), done -> settle(tag, done));
             return true;
+        }
+
+        /** Messages with different expirations can expire in another order than they arrived. */
+        private void warnOfMixedExpirations() {
+            BasicProperties properties = BasicProperties.read(mapping.properties().duplicate());
+            String expiration =
+                    Objects.requireNonNullElse(properties.text(Property.EXPIRATION), "");
+            if (firstExpiration == null) {
+                firstExpiration = expiration;
+            } else if (!firstExpiration.equals(expiration)) {
+                host.warnings().mixedExpirations(queue.name());
+            }
         }
 
         /** Behind the call of the queue that may be under way. */

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
+import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.ExchangeType;
+import io.mortise.spi.queue.QueueOptions;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,6 +14,7 @@ import org.slf4j.LoggerFactory;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Logs a warning when clients use a feature in a way that can lose or reorder messages without an
@@ -24,6 +27,7 @@ public final class DeliveryWarnings {
 
     private final String host;
     private final Map<String, Set<String>> subjectsByMessage = new ConcurrentHashMap<>();
+    private final AtomicBoolean warnedOfDeliveryLimit = new AtomicBoolean();
 
     DeliveryWarnings(String host) {
         this.host = host;
@@ -38,6 +42,50 @@ public final class DeliveryWarnings {
                         + " Set a priority on every message, or on none",
                     exchange);
         }
+    }
+
+    /** Called when a classic or quorum queue is declared, recovered or changed by a policy. */
+    void configured(
+            String queue,
+            FieldTable arguments,
+            Map<String, Object> policies,
+            QueueOptions options) {
+        if (QueueSettings.isQuorum(arguments)) {
+            // This is the default of all quorum queues, so only the first one is named.
+            if (arguments.get("x-delivery-limit") == null
+                    && !policies.containsKey("delivery-limit")
+                    && !warnedOfDeliveryLimit.getAndSet(true)) {
+                warn(
+                        "Quorum queue '{}' in vhost '{}' sets no delivery limit. As in RabbitMQ 4,"
+                            + " such queues drop or dead-letter a message that is requeued more"
+                            + " than 20 times; RabbitMQ 3 has no limit. Set x-delivery-limit or the"
+                            + " policy delivery-limit, to -1 for no limit",
+                        queue);
+            }
+        } else if (options.maxPriority() > 0
+                && options.overflow() == QueueOptions.Overflow.DROP_HEAD
+                && (options.maxMessages() >= 0 || options.maxBytes() >= 0)) {
+            warn(
+                    "Priority queue '{}' in vhost '{}' drops its oldest message when it is full."
+                            + " RabbitMQ drops the oldest message of the highest priority. To drop"
+                            + " none, set x-overflow to reject-publish",
+                    queue);
+        }
+    }
+
+    void mixedExpirations(String queue) {
+        warn(
+                "Queue '{}' in vhost '{}' dead-letters messages with different expirations as each"
+                    + " one expires. RabbitMQ keeps the order of the queue. If that order matters,"
+                    + " give all messages the same expiration",
+                queue);
+    }
+
+    void deadLetterHeld(String queue) {
+        warn(
+                "Queue '{}' in vhost '{}' is full, so dead letters wait for it and may arrive out"
+                        + " of order. Raise its limit or add consumers",
+                queue);
     }
 
     void deadLetterRefused(String queue) {

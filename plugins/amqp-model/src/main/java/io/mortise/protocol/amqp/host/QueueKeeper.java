@@ -100,10 +100,14 @@ final class QueueKeeper implements LanePublisher.Events {
 
     /** How a queue is to be treated that is declared so. */
     QueueSettings settings(String name, FieldTable arguments) {
-        QueueSettings settings =
-                StreamArguments.isStream(arguments)
-                        ? QueueSettings.of(FieldTable.EMPTY, Map.of()) // its log is what has limits
-                        : QueueSettings.of(arguments, policies(name, arguments));
+        QueueSettings settings;
+        if (StreamArguments.isStream(arguments)) {
+            settings = QueueSettings.of(FieldTable.EMPTY, Map.of()); // its log is what has limits
+        } else {
+            Map<String, Object> policies = policies(name, arguments);
+            settings = QueueSettings.of(arguments, policies);
+            host.warnings().configured(name, arguments, policies, settings.options());
+        }
         QueueSettings known = last;
         if (settings.equals(known)) {
             return known;

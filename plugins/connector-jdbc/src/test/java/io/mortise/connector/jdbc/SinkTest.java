@@ -274,6 +274,72 @@ class SinkTest {
         }
     }
 
+    /** Each line has a column type, a value that is exact, its text, and values that are not. */
+    private void assertOnlyExactValuesFit(Kind kind, String cases) throws Exception {
+        List<String[]> lines = cases.lines().map(it -> it.split(" \\| ", -1)).toList();
+        var columns = new StringBuilder("id varchar(20) PRIMARY KEY");
+        for (int i = 0; i < lines.size(); i++) {
+            columns.append(", c").append(i).append(' ').append(lines.get(i)[0]);
+        }
+        try (Carrying carrying = new Carrying(kind, columns.toString(), "errors.tolerance=all")) {
+            for (int i = 0; i < lines.size(); i++) {
+                String[] line = lines.get(i);
+                carrying.send("exact", "{\"c" + i + "\":" + line[1] + "}");
+                for (int inexact = 3; inexact < line.length; inexact++) {
+                    carrying.send(i + "/" + inexact, "{\"c" + i + "\":" + line[inexact] + "}");
+                }
+            }
+            assertThat(carrying.carry().rows("id")).containsExactly("exact");
+            for (int i = 0; i < lines.size(); i++) {
+                assertThat(carrying.rows("concat(c" + i + ")")).containsExactly(lines.get(i)[2]);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL", "MARIADB"})
+    void narrowColumnsOfMySqlChangeNoValue(Kind kind) throws Exception {
+        assertOnlyExactValuesFit(
+                kind,
+                """
+                float(7,3) | 1234.5670166015625 | 1234.567 | 1.2391
+                double(10,2) | 1.230 | 1.23 | 1.239
+                year | 0 | 0000 | 26 | 2026.5
+                enum('a','B','it''s') | "it's" | it's | "b" | 1 | "1" | "a "
+                set('a','b') | "a,b" | a,b | 3 | "A"
+                binary(2) | "YWI=" | ab | "YQ=="
+                """);
+    }
+
+    @Test
+    void narrowColumnsOfPostgreSqlChangeNoValue() throws Exception {
+        TestDatabase.of(Kind.POSTGRESQL)
+                .execute("CREATE DOMAIN cents AS numeric(10,2)", "CREATE DOMAIN fee AS cents");
+        assertOnlyExactValuesFit(
+                Kind.POSTGRESQL,
+                """
+                money | 1.230 | $1.23 | 1.239
+                money[] | [1.5] | {$1.50} | [1.239]
+                fee | 1.23 | 1.23 | 1.239
+                interval(0) | "P1.5D" | 1 day 12:00:00 | "PT1.6S" | "1.6 seconds" | "00:00:01.6"
+                interval | "PT1.000001S" | 00:00:01.000001 | "PT1.0000006S"
+                timetz(0) | "10:00:00.0+02" | 10:00:00+02 | "10:00:00.6+02"
+                name | "a" | a | "%s"
+                "char" | "a" | a | "abc"
+                """
+                        .formatted("a".repeat(64)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL", "MARIADB"})
+    void aKeyWithATrailingSpaceDeletesNoOtherRow(Kind kind) throws Exception {
+        try (Carrying carrying =
+                new Carrying(kind, "", "auto.create=true", "delete.enabled=true")) {
+            carrying.send("a", "{}").send("ü", "{}").send("a ", null).send("ü", null).carry();
+            assertThat(carrying.rows("id")).containsExactly("a");
+        }
+    }
+
     /** By MySQL's ON DUPLICATE KEY, these would write over another record's row. */
     @ParameterizedTest
     @EnumSource(names = {"MYSQL", "MARIADB"})

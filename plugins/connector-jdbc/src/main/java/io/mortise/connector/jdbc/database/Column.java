@@ -9,10 +9,10 @@ import java.util.List;
  *
  * @param type as the database writes it, e.g. {@code numeric(10,2)}
  * @param size characters of a text, digits of a decimal, bits of a whole number or of the numbers
- *     in JSON; 0: no limit
- * @param digits of a decimal's or a second's fraction
+ *     in JSON, the fixed length of binary values, or M of MySQL's {@code float(M,D)}; 0: no limit
+ * @param digits after the point, of a decimal, of money, of a {@code float(M,D)} or of seconds
  * @param unsigned a whole number that is never negative
- * @param labels of an enum whose database would take others for something else
+ * @param labels of a MySQL enum or set, which would accept similar texts and numbers as labels
  * @param nullable whether it takes NULL
  * @param filledIn whether the database gives it a value when none is given
  * @param computed whether nobody can give it a value

@@ -147,6 +147,8 @@ final class MySql extends Dialect {
             properties.setProperty("prepStmtCacheSqlLimit", "65536");
             properties.setProperty("useLocalSessionState", "true");
             properties.setProperty("zeroDateTimeBehavior", "CONVERT_TO_NULL");
+            // Java's character sets differ from MySQL's: its Cp1252 lacks five bytes of latin1.
+            properties.setProperty("characterSetResults", "UTF-8");
         }
         properties.setProperty("tinyInt1isBit", "false");
         properties.setProperty("yearIsDateType", "false");
@@ -250,11 +252,14 @@ final class MySql extends Dialect {
         String type = row.getString(3);
         boolean bit = row.getString(2).equals("bit");
         Kind kind = mariadbJson ? Kind.JSON : kind(row.getString(2), row.getInt(5));
-        int digits = kind == Kind.DECIMAL ? row.getInt(6) : row.getInt(7);
+        boolean scaled = row.getString(6) != null;
+        int digits = scaled ? row.getInt(6) : row.getInt(7);
         int size =
                 switch (kind) {
                     case TEXT -> (int) Math.min(Integer.MAX_VALUE, row.getLong(4));
                     case DECIMAL -> row.getInt(5);
+                    case SINGLE, DOUBLE -> scaled ? row.getInt(5) : 0;
+                    case BYTES -> row.getString(2).equals("binary") ? row.getInt(4) : 0;
                     case JSON -> mariadbJson ? 0 : Double.SIZE;
                     case INTEGER -> bit ? row.getInt(5) : bits(row.getString(2));
                     default -> 0;
@@ -269,7 +274,7 @@ final class MySql extends Dialect {
                 size,
                 digits,
                 bit || type.contains("unsigned"),
-                row.getString(2).equals("enum") ? labels(type) : List.of(),
+                row.getString(2).matches("enum|set") ? labels(type) : List.of(),
                 row.getString(8).equals("YES"),
                 hasDefault(row.getString(9)) || extra.contains("auto_increment") || computed,
                 computed,
@@ -386,14 +391,21 @@ final class MySql extends Dialect {
     @Override
     String equal(Column column) {
         String name = quoted(column.name());
-        return column.text().folded() && column.kind() == Kind.TEXT
-                ? name + " = ? AND CONVERT(" + name + " USING utf8mb4) COLLATE utf8mb4_bin = ?"
-                : name + " = ?";
+        if (column.kind() != Kind.TEXT) {
+            return name + " = ?";
+        }
+        // Even utf8mb4_bin ignores trailing spaces, which only a CHAR column does not store.
+        String exact =
+                column.type().startsWith("char")
+                        ? "%1$s = ? AND CONVERT(%1$s USING utf8mb4) COLLATE utf8mb4_bin = ?"
+                        : "%1$s = ? AND CAST(CONVERT(%1$s USING utf8mb4) AS BINARY) ="
+                                + " CAST(CONVERT(? USING utf8mb4) AS BINARY)";
+        return exact.formatted(name);
     }
 
     @Override
     public int marksOfEqual(Column column) {
-        return column.text().folded() && column.kind() == Kind.TEXT ? 2 : 1;
+        return column.kind() == Kind.TEXT ? 2 : 1;
     }
 
     @Override

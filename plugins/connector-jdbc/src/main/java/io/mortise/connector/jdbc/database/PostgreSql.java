@@ -37,11 +37,13 @@ final class PostgreSql extends Dialect {
             """
             SELECT a.attname, b.typname, b.typcategory, format_type(b.oid, m.modifier), m.modifier,
                 a.attnotnull OR t.typnotnull, a.atthasdef OR a.attidentity <> '' OR t.typdefault IS NOT NULL,
-                a.attgenerated <> ''
+                a.attgenerated <> '', scale(0::money::numeric)
             FROM pg_attribute a
             JOIN pg_type t ON t.oid = a.atttypid
-            JOIN pg_type b ON b.oid = CASE WHEN t.typtype = 'd' THEN t.typbasetype ELSE t.oid END
-            CROSS JOIN LATERAL (SELECT CASE WHEN t.typtype = 'd' THEN t.typtypmod ELSE a.atttypmod END AS modifier) m
+            CROSS JOIN LATERAL (WITH RECURSIVE below(type, modifier) AS (SELECT a.atttypid, a.atttypmod UNION ALL
+                SELECT d.typbasetype, d.typtypmod FROM below JOIN pg_type d ON d.oid = type AND d.typtype = 'd')
+              SELECT * FROM below) m
+            JOIN pg_type b ON b.oid = m.type AND b.typtype <> 'd'
             WHERE a.attrelid = to_regclass(?) AND a.attnum > 0 AND NOT a.attisdropped
             ORDER BY a.attnum\
             """;
@@ -187,7 +189,7 @@ final class PostgreSql extends Dialect {
             case INTEGER -> size = type.equals("int2") ? 16 : type.equals("int4") ? 32 : 64;
             case TIME, LOCAL_TIMESTAMP, TIMESTAMP ->
                     digits = modifier < 0 ? MICROSECONDS : modifier;
-            default -> size = 0;
+            default -> digits = type.matches("_?money") ? row.getInt(9) : 0;
         }
         return new Column(
                 row.getString(1),
@@ -459,7 +461,7 @@ final class PostgreSql extends Dialect {
             return moment == null ? null : DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(moment);
         }
         String text = row.getString(place);
-        return text != null && column.kind() == Kind.LOCAL_TIMESTAMP
+        return text != null && column.kind() == Kind.LOCAL_TIMESTAMP && !text.endsWith(" BC")
                 ? text.replace(' ', 'T')
                 : text;
     }

@@ -50,6 +50,7 @@ final class ArrayElements {
         return switch (column.type()) {
             case "real[]" -> anyNumber(array, it -> !FloatingPoint.fitsFloat(it));
             case "double precision[]" -> anyNumber(array, it -> !FloatingPoint.fitsDouble(it));
+            case "money[]" -> any(array, it -> TextValues.losesDigits(column, it));
             default -> false;
         };
     }

@@ -63,11 +63,14 @@ final class Values {
             case JSON -> unicode(column, json(column, value, declared));
             case ARRAY -> unicode(column, array(column, value, type));
             case OTHER ->
-                    unicode(
+                    TextValues.checked(
                             column,
-                            declared == FieldType.Kind.DURATION
-                                    ? Moments.withoutZone(plain(value))
-                                    : plain(value));
+                            unicode(
+                                    column,
+                                    declared == FieldType.Kind.DURATION
+                                            ? Moments.withoutZone(plain(value))
+                                            : plain(value)),
+                            round);
         };
     }
 
@@ -263,7 +266,7 @@ final class Values {
                         ? FloatingPoint.fitsFloat(number)
                         : declared == FieldType.Kind.FLOAT64
                                 || FloatingPoint.fitsDouble(number, nearest);
-        if (!exact && !round) {
+        if (!round && !(exact && keepsScale(column, number, nearest))) {
             throw new UnfitRecordException(
                     "column '"
                             + column.name()
@@ -273,6 +276,15 @@ final class Values {
                             + remedy());
         }
         return nearest == 0 && value.asText().startsWith("-") ? -0.0 : nearest;
+    }
+
+    /** MySQL's {@code float(M,D)} and {@code double(M,D)} round to D digits after the point. */
+    private static boolean keepsScale(Column column, BigDecimal number, double nearest) {
+        if (column.size() == 0 || number.scale() <= column.digits()) {
+            return true;
+        }
+        BigDecimal kept = number.setScale(column.digits(), RoundingMode.HALF_EVEN);
+        return nearest == (column.kind() == Kind.SINGLE ? kept.floatValue() : kept.doubleValue());
     }
 
     private static Boolean bool(Column column, JsonNode value) throws UnfitRecordException {
@@ -314,12 +326,24 @@ final class Values {
         return text;
     }
 
-    private static byte[] bytes(Column column, JsonNode value) throws UnfitRecordException {
+    private byte[] bytes(Column column, JsonNode value) throws UnfitRecordException {
+        byte[] bytes;
         try {
-            return Base64.getDecoder().decode(value.textValue());
+            bytes = Base64.getDecoder().decode(value.textValue());
         } catch (IllegalArgumentException | NullPointerException e) {
             throw wrong(column, value);
         }
+        if (bytes.length < column.size() && !round) {
+            throw new UnfitRecordException(
+                    "column '"
+                            + column.name()
+                            + "' is of type "
+                            + column.type()
+                            + ", which would pad the value's "
+                            + bytes.length
+                            + " bytes with zeros; round.values=true allows it");
+        }
+        return bytes;
     }
 
     /** What helps where digits are lost. */

@@ -1,0 +1,108 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.jdbc.mapping;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.connector.jdbc.database.Column;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Checks the values that a database parses from text, for the types whose parser rounds, cuts or
+ * reinterprets a value without an error.
+ */
+final class TextValues {
+    private static final int MAX_NAME_BYTES = 63;
+    private static final int MICROSECONDS = 6;
+    private static final Pattern YEAR =
+            Pattern.compile("0{1,4}|19(?!00)\\d\\d|20\\d\\d|21[0-4]\\d|215[0-5]");
+    private static final Pattern PRECISION = Pattern.compile("\\((\\d)\\)");
+
+    /** The fraction of seconds, in a time of day or before a unit that begins with S. */
+    private static final Pattern SECONDS =
+            Pattern.compile("(?i):\\d\\d?\\.(\\d++)|\\.(\\d++)\\s*+s");
+
+    private static final Pattern FRACTION = Pattern.compile("\\.(\\d++)");
+    private static final Pattern INDEX = Pattern.compile("\\s*[-+]?\\d+\\s*");
+
+    private TextValues() {}
+
+    /** Returns the text as the column takes it. */
+    static String checked(Column column, String text, boolean round) throws UnfitRecordException {
+        String type = column.type();
+        if (!column.labels().isEmpty()) {
+            boolean labelled =
+                    type.startsWith("set")
+                            ? text.isEmpty()
+                                    || Stream.of(text.split(",", -1))
+                                            .allMatch(it -> isLabel(column, it))
+                            : isLabel(column, text);
+            require(labelled, column, "the value is not among its labels");
+        } else if (type.equals("year") || type.equals("year(4)")) {
+            require(YEAR.matcher(text).matches(), column, "takes 0 and 1901 to 2155");
+            return text.startsWith("0") ? "0000" : text; // MySQL reads the text 0 as 2000.
+        } else if (type.equals("name") || type.equals("\"char\"")) {
+            int bytes = type.equals("name") ? MAX_NAME_BYTES : 1;
+            require(
+                    text.getBytes(UTF_8).length <= bytes
+                            || (bytes == 1 && text.matches("\\\\[0-3][0-7]{2}")),
+                    column,
+                    "the value has more than " + bytes + " bytes");
+        } else if (!round && losesDigits(column, text)) {
+            require(false, column, "the value has more digits" + Values.remedy());
+        }
+        return text;
+    }
+
+    /**
+     * MySQL reads a number as the position of a label, and compares labels by the collation. Its
+     * catalog garbles labels with a backslash or an emoji, so those are left to the server.
+     */
+    private static boolean isLabel(Column column, String text) {
+        return column.labels().contains(text)
+                || (!INDEX.matcher(text).matches()
+                        && column.labels().stream()
+                                .anyMatch(it -> it.contains("?") || it.contains("\\")));
+    }
+
+    /** Returns true if an amount of money, an interval or a time with zone would be rounded. */
+    static boolean losesDigits(Column column, String text) {
+        String type = column.type();
+        if (type.startsWith("money")) {
+            return exceeds(FRACTION.matcher(text), column.digits());
+        }
+        if (type.startsWith("interval") || type.startsWith("time")) {
+            Matcher precision = PRECISION.matcher(type);
+            return exceeds(
+                    SECONDS.matcher(text),
+                    precision.find() ? Integer.parseInt(precision.group(1)) : MICROSECONDS);
+        }
+        return false;
+    }
+
+    private static boolean exceeds(Matcher fractions, int digits) {
+        while (fractions.find()) {
+            String fraction = fractions.group(fractions.start(1) >= 0 ? 1 : 2);
+            if (fraction.chars().skip(digits).anyMatch(it -> it != '0')) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static void require(boolean condition, Column column, String fault)
+            throws UnfitRecordException {
+        if (!condition) {
+            throw new UnfitRecordException(
+                    "column '"
+                            + column.name()
+                            + "' is of type "
+                            + column.type()
+                            + ", and "
+                            + fault);
+        }
+    }
+}

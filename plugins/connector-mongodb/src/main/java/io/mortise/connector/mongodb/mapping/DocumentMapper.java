@@ -5,6 +5,7 @@ package io.mortise.connector.mongodb.mapping;
 import com.mongodb.client.model.DeleteOneModel;
 import com.mongodb.client.model.WriteModel;
 
+import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
@@ -91,8 +92,14 @@ public final class DocumentMapper {
         }
     }
 
+    private boolean isJsonColumn(FieldTypes types, String field) {
+        FieldType type = typed ? types.topLevel().get(field) : null;
+        return type != null && type.kind() == FieldType.Kind.JSON;
+    }
+
     private Write document(Write write, FieldTypes types) throws UnfitRecordException {
-        BsonDocument document = JsonToBson.document(write.source().value());
+        BsonDocument document =
+                JsonToBson.document(write.source().value(), field -> isJsonColumn(types, field));
         boolean partial = TypedValues.removeUnchanged(document, types);
         convertDates(document);
         if (strategy.equals(SinkSettings.BY_POSITION) && !document.containsKey(Documents.ID)) {

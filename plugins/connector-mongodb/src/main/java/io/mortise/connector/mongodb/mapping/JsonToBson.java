@@ -28,6 +28,8 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Reads JSON, also MongoDB's extended JSON, without losing a digit: what neither a long nor a
@@ -64,11 +66,21 @@ public final class JsonToBson {
                     "$undefined",
                     "$dbPointer");
 
+    /** A date that the driver would cut, in the wrapper that {@link #extended} writes. */
+    private static final Pattern FINE_DATE =
+            Pattern.compile("\\{\"value\":\\{\"\\$date\":\"[^\".]*+\\.\\d{3}0*+[1-9]");
+
     private JsonToBson() {}
 
     /** Reads an object. */
     public static BsonDocument document(byte[] json) throws UnfitRecordException {
-        BsonValue read = read(json);
+        return document(json, _ -> false);
+    }
+
+    /** Reads an object, some of whose top-level fields are plain JSON and not extended JSON. */
+    static BsonDocument document(byte[] json, Predicate<String> plainField)
+            throws UnfitRecordException {
+        BsonValue read = read(json, JSON, false, plainField);
         if (read instanceof BsonDocument document) {
             return document;
         }
@@ -77,21 +89,28 @@ public final class JsonToBson {
 
     /** Reads a document in Debezium's legacy extended JSON, which has $regex and a bare NaN. */
     static BsonDocument legacyDocument(byte[] json) throws UnfitRecordException {
-        return read(json, LEGACY).asDocument();
+        return read(json, LEGACY, false, _ -> false).asDocument();
     }
 
     /** Reads any value. */
     public static BsonValue read(byte[] json) throws UnfitRecordException {
-        return read(json, JSON);
+        return read(json, JSON, false, _ -> false);
     }
 
-    private static BsonValue read(byte[] json, JsonFactory factory) throws UnfitRecordException {
+    /** Reads JSON in which names such as {@code $date} have no special meaning. */
+    static BsonValue readPlain(byte[] json) throws UnfitRecordException {
+        return read(json, JSON, true, _ -> true);
+    }
+
+    private static BsonValue read(
+            byte[] json, JsonFactory factory, boolean plain, Predicate<String> plainField)
+            throws UnfitRecordException {
         try (JsonParser in = factory.createParser(json)) {
             JsonToken first = in.nextToken();
             if (first == null) {
                 throw new UnfitRecordException("it is empty, and not JSON");
             }
-            BsonValue read = value(in, first, 1);
+            BsonValue read = value(in, first, 1, plain, plainField);
             if (in.nextToken() != null) {
                 throw new UnfitRecordException("more than one JSON value");
             }
@@ -105,7 +124,12 @@ public final class JsonToBson {
         }
     }
 
-    private static BsonValue value(JsonParser in, @Nullable JsonToken token, int depth)
+    private static BsonValue value(
+            JsonParser in,
+            @Nullable JsonToken token,
+            int depth,
+            boolean plain,
+            Predicate<String> plainField)
             throws IOException, UnfitRecordException {
         if (depth > MAX_DEPTH) {
             throw new UnfitRecordException("more than " + MAX_DEPTH + " levels deep");
@@ -114,13 +138,13 @@ public final class JsonToBson {
             throw new UnfitRecordException("not JSON: it ends too early");
         }
         return switch (token) {
-            case START_OBJECT -> object(in, depth);
+            case START_OBJECT -> object(in, depth, plain, plainField);
             case START_ARRAY -> {
                 var array = new BsonArray();
                 for (JsonToken next = in.nextToken();
                         next != JsonToken.END_ARRAY;
                         next = in.nextToken()) {
-                    array.add(value(in, next, depth + 1));
+                    array.add(value(in, next, depth + 1, plain, plainField));
                 }
                 yield array;
             }
@@ -138,21 +162,23 @@ public final class JsonToBson {
         };
     }
 
-    private static BsonValue object(JsonParser in, int depth)
+    private static BsonValue object(
+            JsonParser in, int depth, boolean plain, Predicate<String> plainField)
             throws IOException, UnfitRecordException {
         var object = new BsonDocument();
         String name = in.nextFieldName();
         boolean legacyRegex =
                 "$regex".equals(name)
                         && in.isEnabled(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS.mappedFeature());
-        if (legacyRegex || (name != null && EXTENDED.contains(name))) {
+        if (!plain && (legacyRegex || (name != null && EXTENDED.contains(name)))) {
             return extended(in);
         }
         while (name != null) {
             if (name.indexOf('\0') >= 0) {
                 throw new UnfitRecordException("a field's name contains the character NUL");
             }
-            object.put(unicode(name), value(in, in.nextToken(), depth + 1));
+            boolean plainValue = plain || (depth == 1 && plainField.test(name));
+            object.put(unicode(name), value(in, in.nextToken(), depth + 1, plainValue, plainField));
             name = in.nextFieldName();
         }
         return object;
@@ -187,8 +213,14 @@ public final class JsonToBson {
             out.writeEndObject();
             out.writeEndObject();
         }
+        String json = unicode(text.toString());
+        if (FINE_DATE.matcher(json).lookingAt()) {
+            throw new UnfitRecordException(
+                    "a $date has more digits than the milliseconds that MongoDB keeps; send the"
+                            + " time as text, and name its field in date.fields to have it cut");
+        }
         try {
-            return BsonDocument.parse(unicode(text.toString())).get("value");
+            return BsonDocument.parse(json).get("value");
         } catch (JsonParseException | BSONException | IllegalArgumentException e) {
             throw new UnfitRecordException("not extended JSON: " + e.getMessage());
         }

@@ -95,7 +95,7 @@ final class TypedValues {
             case BYTES -> new BsonBinary(Base64.getDecoder().decode(text));
             case DECIMAL -> new BsonDecimal128(Decimal128.parse(text));
             case FLOAT32, FLOAT64 -> new BsonDouble(Double.parseDouble(text));
-            case JSON_TEXT -> JsonToBson.read(text.getBytes(UTF_8));
+            case JSON_TEXT -> JsonToBson.readPlain(text.getBytes(UTF_8));
             case TIME, DURATION -> new BsonString(Dates.withoutZone(text));
             case DATE, LOCAL_TIMESTAMP, TIMESTAMP -> {
                 Instant time = Dates.parse(text);

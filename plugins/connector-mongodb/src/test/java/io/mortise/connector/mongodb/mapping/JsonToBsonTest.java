@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.bson.BsonDocument;
 import org.bson.BsonType;
+import org.bson.BsonValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,6 +73,17 @@ class JsonToBsonTest {
             })
     void whatIsNoDocumentIsNamed(String json, String why) {
         assertThatThrownBy(() -> read(json)).hasMessageContaining(why);
+    }
+
+    private static BsonValue date(String fraction) throws UnfitRecordException {
+        return JsonToBson.read(
+                ("{\"$date\": \"1970-01-01T00:00:00." + fraction + "Z\"}").getBytes(UTF_8));
+    }
+
+    @Test
+    void aDateIsNotCutToMilliseconds() throws Exception {
+        assertThat(date("123000").asDateTime().getValue()).isEqualTo(123);
+        assertThatThrownBy(() -> date("123006")).hasMessageContaining("milliseconds");
     }
 
     @Test

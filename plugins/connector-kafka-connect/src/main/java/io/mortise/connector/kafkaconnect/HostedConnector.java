@@ -9,6 +9,7 @@ import io.mortise.connector.kafkaconnect.record.Converters;
 import io.mortise.connector.kafkaconnect.record.Parts;
 import io.mortise.connector.kafkaconnect.record.Transforms;
 import io.mortise.connector.kafkaconnect.task.Definition;
+import io.mortise.connector.kafkaconnect.task.HostedPostgres;
 import io.mortise.connector.kafkaconnect.task.RunningConnectors;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -162,6 +163,7 @@ abstract class HostedConnector implements Connector {
         if (!context.topics().isEmpty() && !context.settings().has(ConnectSettings.REGEX)) {
             config.putIfAbsent("topics", String.join(",", context.topics()));
         }
+        HostedPostgres.addDefaults(found.type(), config);
         return new Definition(context.connector(), found.plugin(), found.type(), others, config);
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.mortise.connector.jdbc.PostgresServer;
+import io.mortise.connector.testing.CannedServer;
 import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.connector.testing.ConnectorBroker;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -135,6 +137,63 @@ final class DebeziumPipelineTest {
                         .as("nothing came twice: 4 rows, an update, a deletion and its tombstone")
                         .hasSize(7);
             }
+        }
+    }
+
+    private static String capture(String address, String table, String... more) throws Exception {
+        return json(
+                Map.of(
+                        "connector.class", "io.debezium.connector.postgresql.PostgresConnector",
+                        "database.hostname", "127.0.0.1",
+                        "database.port", address.replaceAll(".*:(\\d+).*", "$1"),
+                        "database.user", "shop",
+                        "database.dbname", "postgres",
+                        "plugin.name", "pgoutput",
+                        "publication.autocreate.mode", "filtered",
+                        "table.include.list", "public." + table,
+                        "slot.name", table,
+                        "topic.prefix", table),
+                more);
+    }
+
+    @Test
+    void aSecondConnectorDoesNotTakeThePublication() throws Exception {
+        ConnectorArchive.drop(
+                "debezium-connector-postgres", folder.resolve("data").resolve(PLUGIN));
+        try (var server = new PostgresServer();
+                ConnectorBroker broker = start()) {
+            server.execute("ALTER SYSTEM SET wal_level = logical");
+            server.stop();
+            server.start();
+            for (String table : List.of("a", "b")) {
+                server.execute("CREATE TABLE " + table + " AS SELECT 1 AS n");
+            }
+            broker.connector("a", PLUGIN, "", capture(server.url(), "a"));
+            broker.read("a.public.a", 1);
+            broker.connector("b", PLUGIN, "", capture(server.url(), "b"));
+            assertThat(broker.awaitState("b", "FAILED").toString()).contains("publication.name");
+
+            broker.connector("c", PLUGIN, "", capture(server.url(), "b", "publication.name", "b"));
+            broker.read("b.public.b", 1);
+            server.execute("INSERT INTO a VALUES (2)");
+            assertThat(broker.read("a.public.a", 2).getLast().value()).contains("{\"n\":2}");
+        }
+    }
+
+    @Test
+    void aRowOfTwoGigabytesIsRefused() throws Exception {
+        ConnectorArchive.drop(
+                "debezium-connector-postgres", folder.resolve("data").resolve(PLUGIN));
+        String login = "R\0\0\0\10\0\0\0\0" + "S\0\0\0\26server_version\0" + "15\0" + "Z\0\0\0\5I";
+        String row = "D\177\377\377\360\0\1\177\377\377\346";
+        try (var server = new CannedServer((login + row).getBytes(StandardCharsets.ISO_8859_1));
+                ConnectorBroker broker = start()) {
+            broker.connector(
+                    "a", PLUGIN, "", capture(server.address(), "a", "database.sslmode", "disable"));
+            ConnectorBroker.await(
+                    () -> !broker.status("a").path("lastError").asText().isEmpty(),
+                    () -> "the connector reports no error");
+            assertThat(broker.status("a").path("lastError").asText()).contains("maxResultBuffer");
         }
     }
 

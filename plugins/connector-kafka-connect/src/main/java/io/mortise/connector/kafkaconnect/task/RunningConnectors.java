@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafkaconnect.task;
 
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.TaskContext;
 
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,9 @@ public final class RunningConnectors {
         /** Guarded by {@link #shares}. */
         private int tasks;
 
+        /** Whether the connector has been allowed to start. Guarded by {@link #shares}. */
+        private boolean admitted;
+
         private Share(Key key) {
             this.key = key;
         }
@@ -42,12 +47,31 @@ public final class RunningConnectors {
             try {
                 RunningConnector started = connector;
                 if (started == null) {
+                    admit();
                     started = RunningConnector.start(key.definition(), context, offsets);
                     connector = started;
                 }
                 return started;
             } finally {
                 starting.unlock();
+            }
+        }
+
+        private void admit() {
+            synchronized (shares) {
+                for (Share other : shares.values()) {
+                    Definition running = other.key.definition();
+                    if (other.admitted
+                            && HostedPostgres.wouldTakePublication(key.definition(), running)) {
+                        throw new RefusedException(
+                                Reason.INVALID_CONFIG,
+                                "it would remove the tables of connector "
+                                        + running.name()
+                                        + " from their PostgreSQL publication; give each connector"
+                                        + " its own publication.name");
+                    }
+                }
+                admitted = true;
             }
         }
 

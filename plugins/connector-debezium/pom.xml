@@ -18,7 +18,7 @@
     <description>Changes of PostgreSQL, MySQL, MariaDB and MongoDB, by Debezium.</description>
 
     <properties>
-        <mortise.architecture.libraries>com.fasterxml.jackson org.apache.kafka io.debezium org.bson</mortise.architecture.libraries>
+        <mortise.architecture.libraries>com.fasterxml.jackson org.apache.kafka io.debezium com.github.shyiko org.bson</mortise.architecture.libraries>
     </properties>
 
     <dependencies>

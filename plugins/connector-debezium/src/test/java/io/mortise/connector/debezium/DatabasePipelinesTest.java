@@ -12,6 +12,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -464,6 +465,35 @@ class DatabasePipelinesTest {
                 "null",
                 "absent",
                 "string");
+    }
+
+    @Test
+    @Tag("deep")
+    void pollingKeepsEveryByteOfLatin1() throws Exception {
+        pipelines.execute(
+                Store.MYSQL,
+                "CREATE TABLE latin (id int PRIMARY KEY, a text CHARACTER SET latin1)",
+                "INSERT INTO latin VALUES (1, _latin1 x'80818d8f909d')");
+        poll(Store.MYSQL, "latin");
+        assertThat(pipelines.broker.read("latin", 1).getFirst().value())
+                .contains("€\u0081\u008d\u008f\u0090\u009d");
+    }
+
+    @Test
+    void pollingKeepsDatesBeforeTheCommonEraAndPlainJson() throws Exception {
+        postgres(
+                "CREATE TABLE ancient (id int PRIMARY KEY, at timestamp, j jsonb)",
+                "INSERT INTO ancient VALUES (1, '0044-03-15 10:00 BC', '{\"$numberLong\":\"5\"}')");
+        poll(Store.POSTGRESQL, "ancient");
+        pipelines.connector(
+                "ancient-mongo",
+                Store.MONGODB,
+                "ancient",
+                "document.id.strategy=key",
+                "writemodel.strategy=update");
+        awaitField("ancient", "at", "0044-03-15 10:00:00 BC");
+        assertThat(pipelines.mongo().collection("ancient").find().first().get("j"))
+                .isEqualTo(new BsonDocument("$numberLong", new BsonString("5")));
     }
 
     @Test

@@ -48,7 +48,9 @@ final class MatrixTable {
                 List<String> parts = List.of(line.split(" \\| ", -1));
                 columns.add(
                         new Column(
-                                parts.get(1).replaceFirst("\\W.*", "") + "_" + columns.size(),
+                                parts.get(1).replace("\"", "").replaceFirst("\\W.*", "")
+                                        + "_"
+                                        + columns.size(),
                                 Comparison.valueOf(parts.get(0).toUpperCase(Locale.ROOT)),
                                 parts.get(1),
                                 parts.subList(2, parts.size())));

@@ -159,7 +159,7 @@ final class StoredRows {
 
     /** The server makes the text, so that no driver interprets the value. */
     private static String asText(Store store, String name, String type) {
-        if (type.matches(".*(blob|binary)|geometry|point|linestring")
+        if (type.matches(".*(blob|binary)|.*(geom.*|point|linestring|polygon)")
                 && store != Store.POSTGRESQL) {
             return "lower(hex(" + name + "))";
         }

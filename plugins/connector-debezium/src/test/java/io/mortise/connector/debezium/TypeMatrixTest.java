@@ -4,6 +4,8 @@ package io.mortise.connector.debezium;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.mongodb.client.MongoCollection;
 
 import io.mortise.connector.debezium.Pipelines.Store;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -137,20 +140,34 @@ class TypeMatrixTest {
 
     @Test
     void documents() throws Exception {
-        String name = "documents";
+        copyDocuments("documents", false);
+    }
+
+    @Test
+    @Tag("deep")
+    void changeCaptureOfMongoDb() throws Exception {
+        copyDocuments("captured_documents", true);
+    }
+
+    private void copyDocuments(String name, boolean debezium) throws Exception {
         MongoCollection<BsonDocument> original = pipelines.mongo().collection(name);
         original.insertMany(List.of(document(20), document(30)));
-        pipelines.broker.topic(name, 1);
-        pipelines.connector(
-                name,
-                Store.MONGODB,
-                "",
-                "type=source",
-                "collection=" + name,
-                "topic=" + name,
-                "startup.mode=copy_existing",
-                "publish.full.document.only=true");
-        createSinks(name, name, "_id");
+        String topic = name;
+        if (debezium) {
+            topic = pipelines.capture(Store.MONGODB, name, "unwrap.key=true");
+        } else {
+            pipelines.broker.topic(name, 1);
+            pipelines.connector(
+                    name,
+                    Store.MONGODB,
+                    "",
+                    "type=source",
+                    "collection=" + name,
+                    "topic=" + name,
+                    "startup.mode=copy_existing",
+                    "publish.full.document.only=true");
+        }
+        createSinks(topic, name, "_id");
         var fields =
                 Map.of(
                         "small",
@@ -177,6 +194,39 @@ class TypeMatrixTest {
         change(original);
         assertCopies(Store.MONGODB, name, fields);
         awaitSameDocuments(name);
+        assertNestedValues(name, original);
+    }
+
+    /** The BSON types without a column type are extended JSON in the other sinks. */
+    private void assertNestedValues(String name, MongoCollection<BsonDocument> original)
+            throws Exception {
+        for (Store sink : SINKS) {
+            if (sink != Store.MONGODB) {
+                var copies = StoredRows.read(pipelines, sink, name + "_copy");
+                for (BsonDocument document : original.find()) {
+                    var row = copies.get(Long.toString(document.getInt64("id").getValue()));
+                    String copy =
+                            sink == Store.PARQUET
+                                    ? Comparison.JSON.normalize(
+                                            BsonDocument.parse(
+                                                            new String(
+                                                                    HexFormat.of()
+                                                                            .parseHex(
+                                                                                    row.get(
+                                                                                                    "_value")
+                                                                                            .text()),
+                                                                    UTF_8))
+                                                    .getDocument("other")
+                                                    .toJson())
+                                    : Comparison.JSON.normalize(row.get("other").text());
+                    assertThat(copy)
+                            .as("the nested values in %s", sink)
+                            .isEqualTo(
+                                    Comparison.JSON.normalize(
+                                            document.getDocument("other").toJson()));
+                }
+            }
+        }
     }
 
     @ParameterizedTest

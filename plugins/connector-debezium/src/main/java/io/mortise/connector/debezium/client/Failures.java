@@ -46,6 +46,21 @@ public final class Failures {
                                     + " event.converting.failure.handling.mode=warn to write null"
                                     + " instead"),
                     new Known(
+                            "Cannot invoke \"java.sql.Array.getArray",
+                            false,
+                            "change capture does not support a database that has a domain over an"
+                                    + " enum: drop the domain, or poll with connector-jdbc"),
+                    new Known(
+                            "internal schema size \\d+, but row size",
+                            false,
+                            "every session needs binlog_row_image=FULL"),
+                    // Debezium's rollback hides the failure that made the driver close.
+                    new Known(
+                            "This connection has been closed",
+                            true,
+                            "if this repeats during the first copy, the rows of one fetch exceed"
+                                    + " driver.maxResultBuffer: lower snapshot.fetch.size"),
+                    new Known(
                             "wal_level",
                             false,
                             "PostgreSQL writes no logical log: set wal_level = logical in"

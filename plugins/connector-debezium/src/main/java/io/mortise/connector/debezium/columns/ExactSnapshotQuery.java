@@ -83,6 +83,10 @@ public final class ExactSnapshotQuery implements SnapshotQuery, BeanRegistryAwar
         if (column.jdbcType() == Types.FLOAT && column.scale().isEmpty()) {
             return quoted + " + 0e0";
         }
+        if (modes.isoTimes() && column.typeName().equalsIgnoreCase("TIMESTAMP")) {
+            // In the session's zone, the hour before the clocks go back reads like the next one.
+            return "NULLIF(UNIX_TIMESTAMP(" + quoted + "), 0)";
+        }
         if (modes.isoTimes()
                 && column.typeName().equalsIgnoreCase("DATETIME")
                 && !skippedHours.isEmpty()) {

@@ -14,6 +14,7 @@ import io.mortise.spi.connector.FieldType.Kind;
 
 import org.apache.kafka.connect.data.SchemaBuilder;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.sql.Timestamp;
@@ -128,7 +129,12 @@ public final class MySqlColumns implements CustomConverter<SchemaBuilder, Relati
         return IsoTimestamp.toIsoString(time, null);
     }
 
+    /** A number is the seconds since 1970, as {@link ExactSnapshotQuery} selects them. */
     private static String timestamp(Object value, RelationalColumn column) {
+        if (value instanceof Number seconds) {
+            long nanos = new BigDecimal(seconds.toString()).movePointRight(9).longValueExact();
+            return timestamp(Instant.ofEpochSecond(0, nanos).atZone(ZoneOffset.UTC), column);
+        }
         return value instanceof ZonedDateTime time && time.toInstant().equals(Instant.EPOCH)
                 ? ZERO_TIMESTAMP
                 : ZonedTimestamp.toIsoString(

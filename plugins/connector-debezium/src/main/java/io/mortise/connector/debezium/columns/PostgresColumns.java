@@ -100,7 +100,7 @@ public final class PostgresColumns implements CustomConverter<SchemaBuilder, Rel
                             ColumnSchemas.literal(decimal(column)), "0", PostgresColumns::number)
                     : null;
         }
-        boolean bits = (type == PgOid.BIT || type == PgOid.VARBIT) && column.length().orElse(1) > 1;
+        boolean bits = type == PgOid.VARBIT || (type == PgOid.BIT && column.length().orElse(1) > 1);
         boolean other =
                 (column.jdbcType() == Types.OTHER || column.jdbcType() == Types.STRUCT)
                         && !KNOWN.contains(type)

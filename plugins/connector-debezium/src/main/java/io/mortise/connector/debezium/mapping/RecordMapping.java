@@ -30,12 +30,14 @@ public final class RecordMapping {
 
     private final JsonConverter converter = new JsonConverter(false);
     private final boolean unwrap;
+    private final boolean unwrapKey;
     private final boolean schemas;
     private final StructJson plain;
     private final RowTypes types;
 
     public RecordMapping(Settings settings) {
         unwrap = settings.flag(SourceSettings.UNWRAP);
+        unwrapKey = settings.flag(SourceSettings.UNWRAP_KEY);
         schemas = settings.flag(SourceSettings.SCHEMAS);
         converter.configure(
                 Map.of(
@@ -66,10 +68,22 @@ public final class RecordMapping {
                 topic,
                 partition == null ? -1 : partition,
                 record.timestamp() == null ? -1 : record.timestamp(),
-                json(record.keySchema(), record.key(), List.of()),
+                key(record),
                 value,
                 headers,
                 position);
+    }
+
+    private byte @Nullable [] key(org.apache.kafka.connect.source.SourceRecord record) {
+        if (unwrapKey
+                && record.value() instanceof Struct change
+                && isRowChange(change)
+                && record.key() instanceof Struct key) {
+            return BsonDocument.parse("{\"_id\": " + key.getString("id") + "}")
+                    .toJson()
+                    .getBytes(UTF_8);
+        }
+        return json(record.keySchema(), record.key(), List.of());
     }
 
     /** Returns the value as JSON, and adds the header with its types. */

@@ -32,6 +32,9 @@ public final class SourceSettings {
     /** A value is the row and not the change. */
     public static final String UNWRAP = "unwrap";
 
+    /** The key of a MongoDB document is an object with its {@code _id}. */
+    public static final String UNWRAP_KEY = "unwrap.key";
+
     /** The operations that are left out. If it is not set, a TRUNCATE is reported as rejected. */
     public static final String SKIPPED = "skipped.operations";
 
@@ -77,7 +80,15 @@ public final class SourceSettings {
             case POSTGRESQL -> PostgresConnectorConfig.ALL_FIELDS;
             // MySQL's own cannot be loaded without its driver, and are the same but for two.
             case MYSQL, MARIADB -> MariaDbConnectorConfig.ALL_FIELDS;
-            case MONGODB -> MongoDbConnectorConfig.ALL_FIELDS;
+            // Debezium reads these settings, but does not list them.
+            case MONGODB ->
+                    MongoDbConnectorConfig.ALL_FIELDS.with(
+                            MongoDbConnectorConfig.SSL_TRUSTSTORE,
+                            MongoDbConnectorConfig.SSL_TRUSTSTORE_PASSWORD,
+                            MongoDbConnectorConfig.SSL_TRUSTSTORE_TYPE,
+                            MongoDbConnectorConfig.SSL_KEYSTORE,
+                            MongoDbConnectorConfig.SSL_KEYSTORE_PASSWORD,
+                            MongoDbConnectorConfig.SSL_KEYSTORE_TYPE);
         };
     }
 
@@ -98,6 +109,14 @@ public final class SourceSettings {
                 Setting.flag(SCHEMAS, "keys and values say the types of their fields")
                         .orElse("false")
                         .in("Records"));
+        if (database == Database.MONGODB) {
+            settings.add(
+                    Setting.flag(
+                                    UNWRAP_KEY,
+                                    "with unwrap: keys are {\"_id\": ...}, as sinks need them")
+                            .orElse("false")
+                            .in("Records"));
+        }
         for (Field field : fields) {
             String name = field.name();
             if (!name.equals(PREFIX)
@@ -197,6 +216,9 @@ public final class SourceSettings {
                             "brings updates without their document, which unwrap would turn into"
                                     + " deletions: use change_streams_update_full"));
         }
+        if (settings.flag(UNWRAP_KEY) && !settings.flag(UNWRAP)) {
+            faults.add(new SettingFault(UNWRAP_KEY, "needs " + UNWRAP + "=true"));
+        }
         Configuration configuration = Configuration.from(together);
         for (ConfigValue value : configuration.validate(fields(database)).values()) {
             for (String message : value.errorMessages()) {
@@ -225,6 +247,8 @@ public final class SourceSettings {
         if (database == Database.POSTGRESQL) {
             // The driver would otherwise allocate any length that a row announces.
             all.putIfAbsent("driver.maxResultBuffer", "50percent");
+            // Debezium's 10240 rows exceed that limit already if each has some tens of kilobytes.
+            all.putIfAbsent("snapshot.fetch.size", "1000");
         }
         if (database.needsSchemaHistory()) {
             all.put("schema.history.internal", JournalSchemaHistory.class.getName());

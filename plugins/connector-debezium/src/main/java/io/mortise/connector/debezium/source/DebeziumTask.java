@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -46,6 +47,8 @@ final class DebeziumTask implements SourceTask {
     /** Null for other databases, whose offsets tell all rows apart. */
     private @Nullable PostgresPositions postgres;
 
+    private @Nullable PostgresGaps postgresGaps;
+    private @Nullable BinlogGaps binlogGaps;
     private final List<Skipped> skipped = new ArrayList<>();
 
     private WholeChanges changes = new WholeChanges();
@@ -87,7 +90,9 @@ final class DebeziumTask implements SourceTask {
         inside(
                 () -> {
                     if (database == Database.POSTGRESQL) {
-                        Publications.prepare(settings);
+                        Publications.prepare(settings, this::report);
+                        postgresGaps =
+                                new PostgresGaps(settings, context.plugin().clock(), this::report);
                     }
                     var made =
                             Drivers.connector(database, loader)
@@ -98,6 +103,10 @@ final class DebeziumTask implements SourceTask {
                     made.initialize(new Positions(settings));
                     task = made;
                     made.start(settings);
+                    if (database == Database.MYSQL || database == Database.MARIADB) {
+                        binlogGaps = new BinlogGaps(settings);
+                        BinlogListeners.install(made, binlogGaps);
+                    }
                     return made;
                 });
         check = new ConnectionCheck(database, loader, settings, context.plugin().clock());
@@ -111,11 +120,15 @@ final class DebeziumTask implements SourceTask {
     }
 
     private void reportUncopiedRows(List<String> added) {
-        String reason =
+        report(
                 "the existing rows of added tables are not copied, only their changes ("
                         + String.join(", ", added)
                         + "); start the connector once with snapshot.mode=always to copy all tables"
-                        + " again";
+                        + " again");
+    }
+
+    /** Logs a loss that has no record of its own, and shows it as a rejected record. */
+    private void report(String reason) {
         LOG.warn("Connector {}: {}", context.connector(), reason);
         var notice = new SourceRecord(context.connector(), -1, -1, null, null, List.of(), null);
         skipped.add(new Skipped(notice, false, reason));
@@ -126,6 +139,7 @@ final class DebeziumTask implements SourceTask {
         List<org.apache.kafka.connect.source.SourceRecord> found =
                 inside(
                         () -> {
+                            checkPublication();
                             var polled = task.poll();
                             if (polled == null || polled.isEmpty()) {
                                 check.checkIfQuiet();
@@ -134,6 +148,9 @@ final class DebeziumTask implements SourceTask {
                             }
                             return polled == null ? List.of() : polled;
                         });
+        if (binlogGaps != null) {
+            binlogGaps.drain().forEach(this::report);
+        }
         List<SourceRecord> records = new ArrayList<>();
         for (var record : postgres == null ? changes.after(found) : found) {
             Map<String, ?> offset =
@@ -142,7 +159,10 @@ final class DebeziumTask implements SourceTask {
                 String partition = OffsetText.of(record.sourcePartition());
                 var position = new SourcePosition(partition, OffsetText.of(offset));
                 SourceRecord mapped = mapping.map(record, position);
-                if (RecordMapping.isTruncation(record)
+                String rejection = rejection(record);
+                if (rejection != null) {
+                    skipped.add(new Skipped(mapped, false, rejection));
+                } else if (RecordMapping.isTruncation(record)
                         && !context.settings().has(SourceSettings.SKIPPED)) {
                     skipped.add(
                             new Skipped(
@@ -157,6 +177,29 @@ final class DebeziumTask implements SourceTask {
             }
         }
         return records;
+    }
+
+    /** A failed check does not end a stream that works, for example at the limit of connections. */
+    private void checkPublication() {
+        try {
+            if (postgresGaps != null) {
+                postgresGaps.checkPublication();
+            }
+        } catch (SQLException failure) {
+            LOG.warn(
+                    "Connector {} cannot check its publication: {}",
+                    context.connector(),
+                    failure.getMessage());
+        }
+    }
+
+    private @Nullable String rejection(org.apache.kafka.connect.source.SourceRecord record)
+            throws Exception {
+        try {
+            return postgresGaps == null ? null : postgresGaps.rejection(record);
+        } catch (SQLException failure) {
+            throw Failures.explain(failure);
+        }
     }
 
     @Override

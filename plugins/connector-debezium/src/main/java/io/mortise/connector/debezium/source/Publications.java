@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -45,8 +46,10 @@ final class Publications {
     /**
      * Chooses the publication, and changes the settings for Debezium accordingly. A new slot gets
      * its own. An existing slot cannot change its publication, so a shared one is only added to.
+     *
+     * @param report called with the reason if the changes of an included table will be missing
      */
-    static void prepare(Map<String, String> settings) throws SQLException {
+    static void prepare(Map<String, String> settings, Consumer<String> report) throws SQLException {
         var config = new PostgresConnectorConfig(Configuration.from(settings));
         try (var database =
                 new PostgresConnection(
@@ -62,6 +65,7 @@ final class Publications {
             }
             String name = settings.getOrDefault(NAME, DEFAULT);
             slots.remove(slot);
+            new PartitionedTables(database, config).check(name, settings, report);
             if (name.equals(own) || !publications.contains(name) || slots.isEmpty()) {
                 return;
             }
@@ -99,7 +103,7 @@ final class Publications {
                         + UUID.nameUUIDFromBytes(slot.getBytes(UTF_8)).toString().replace('-', '_');
     }
 
-    private static Set<String> texts(PostgresConnection database, String query, String... values)
+    static Set<String> texts(PostgresConnection database, String query, String... values)
             throws SQLException {
         Set<String> texts = new HashSet<>();
         try (PreparedStatement select = database.connection().prepareStatement(query)) {

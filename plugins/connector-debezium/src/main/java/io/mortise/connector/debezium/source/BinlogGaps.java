@@ -1,0 +1,146 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.debezium.source;
+
+import com.github.shyiko.mysql.binlog.BinaryLogClient;
+import com.github.shyiko.mysql.binlog.event.Event;
+import com.github.shyiko.mysql.binlog.event.EventData;
+import com.github.shyiko.mysql.binlog.event.EventType;
+import com.github.shyiko.mysql.binlog.event.QueryEventData;
+import com.github.shyiko.mysql.binlog.event.TableMapEventData;
+import com.github.shyiko.mysql.binlog.event.TransactionPayloadEventData;
+import com.github.shyiko.mysql.binlog.event.deserialization.EventDeserializer.EventDataWrapper;
+
+import io.debezium.config.Configuration;
+import io.debezium.relational.RelationalTableFilters;
+import io.debezium.relational.TableId;
+import io.debezium.relational.Tables.TableFilter;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the changes in the binary log of MySQL or MariaDB that Debezium ignores, so that the task
+ * can report them. Events arrive on the thread of the log's client; {@link #drain} may be called by
+ * any thread.
+ */
+final class BinlogGaps implements BinaryLogClient.EventListener {
+    /** Limits the distinct reasons that wait for one poll. */
+    private static final int MAX_REASONS = 100;
+
+    private static final Set<String> SYSTEM_DATABASES =
+            Set.of("mysql", "sys", "performance_schema", "information_schema");
+
+    private static final String NAME = "(`[^`]+`|[\\w$]+)";
+
+    /** The start of a statement that changes rows, up to the first table that it names. */
+    private static final Pattern CHANGE =
+            Pattern.compile(
+                    "(?:\\s|/\\*.*?\\*/)*+(?:insert|replace|update|delete)\\s+"
+                        + "(?:(?:low_priority|high_priority|delayed|quick|ignore|into|from)\\s+)*+"
+                        + "(?:"
+                            + NAME
+                            + "\\.)?"
+                            + NAME,
+                    Pattern.CASE_INSENSITIVE | Pattern.DOTALL | Pattern.UNICODE_CHARACTER_CLASS);
+
+    private final TableFilter captured;
+
+    /** The captured tables of the statement whose row events are being read. */
+    private final List<TableId> tables = new ArrayList<>();
+
+    private final Set<String> reasons = new LinkedHashSet<>();
+    private boolean afterTableMap;
+
+    BinlogGaps(Map<String, String> settings) {
+        captured =
+                new RelationalTableFilters(
+                                Configuration.from(settings),
+                                table -> !SYSTEM_DATABASES.contains(table.catalog()),
+                                TableId::toString,
+                                true)
+                        .dataCollectionFilter();
+    }
+
+    @Override
+    public void onEvent(Event event) {
+        EventType type = event.getHeader().getEventType();
+        EventData data = event.getData();
+        switch (data instanceof EventDataWrapper wrapper ? wrapper.getInternal() : data) {
+            case TableMapEventData map -> {
+                if (!afterTableMap) {
+                    tables.clear();
+                }
+                var table = new TableId(map.getDatabase(), null, map.getTable());
+                if (captured.isIncluded(table)) {
+                    tables.add(table);
+                }
+            }
+            case TransactionPayloadEventData compressed ->
+                    compressed.getUncompressedEvents().forEach(this::onEvent);
+            case QueryEventData query -> {
+                tables.clear();
+                checkStatement(query);
+            }
+            case null, default -> checkRows(type);
+        }
+        afterTableMap = type == EventType.TABLE_MAP;
+    }
+
+    private void checkRows(EventType type) {
+        if (type == EventType.XID) {
+            tables.clear();
+        } else if (type == EventType.PARTIAL_UPDATE_ROWS_EVENT && !tables.isEmpty()) {
+            report(
+                    "an update of "
+                            + tables
+                            + " is not captured, because it was logged with"
+                            + " binlog_row_value_options=PARTIAL_JSON; clear that option");
+        } else if (type == EventType.UNKNOWN && !tables.isEmpty()) {
+            report(
+                    "a change of "
+                            + tables
+                            + " is not captured, because its event in the binary log cannot be"
+                            + " read; with MariaDB, turn log_bin_compress off");
+        }
+    }
+
+    private void checkStatement(QueryEventData query) {
+        Matcher change = CHANGE.matcher(query.getSql());
+        if (change.lookingAt()) {
+            String database = change.group(1) == null ? query.getDatabase() : change.group(1);
+            var table =
+                    new TableId(database.replace("`", ""), null, change.group(2).replace("`", ""));
+            if (captured.isIncluded(table)) {
+                report(
+                        "a change of "
+                                + table
+                                + " is not captured, because it was logged as a statement; every"
+                                + " session needs binlog_format=ROW");
+            }
+        } else if (query.getSql().toUpperCase(Locale.ROOT).startsWith("XA ROLLBACK")) {
+            report(
+                    "a prepared XA transaction was rolled back; if it changed captured tables,"
+                            + " those changes are already published");
+        }
+    }
+
+    private synchronized void report(String reason) {
+        if (reasons.size() < MAX_REASONS) {
+            reasons.add(reason);
+        }
+    }
+
+    /** Returns the distinct reasons that were found since the last call. */
+    synchronized List<String> drain() {
+        List<String> found = List.copyOf(reasons);
+        reasons.clear();
+        return found;
+    }
+}

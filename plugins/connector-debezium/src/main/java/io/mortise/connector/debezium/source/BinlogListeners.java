@@ -1,0 +1,66 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.debezium.source;
+
+import com.github.shyiko.mysql.binlog.BinaryLogClient;
+import com.github.shyiko.mysql.binlog.BinaryLogClient.EventListener;
+
+import io.mortise.connector.debezium.columns.Latin1Rows;
+
+import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.source.SourceTask;
+import org.jspecify.annotations.Nullable;
+
+import java.lang.reflect.Field;
+
+/**
+ * Adds listeners to the client with which a task of Debezium reads a binary log. Debezium has no
+ * extension point for this, so the client is taken from the task's fields.
+ */
+final class BinlogListeners {
+    private BinlogListeners() {}
+
+    /**
+     * Registers the listeners with a task that has just started, ahead of Debezium's own.
+     *
+     * @throws RetriableException if the task did not start, or if its thread registered first
+     */
+    static void install(SourceTask task, BinlogGaps gaps) throws ReflectiveOperationException {
+        Object factory = field(field(task, "coordinator"), "changeEventSourceFactory");
+        if (!(field(factory, "binaryLogClient") instanceof BinaryLogClient client)) {
+            throw new RetriableException("Debezium could not start; the broker's log says why");
+        }
+        EventListener latin1 =
+                Class.forName(Latin1Rows.class.getName(), true, task.getClass().getClassLoader())
+                        .asSubclass(EventListener.class)
+                        .getConstructor(Object.class)
+                        .newInstance(field(factory, "schema"));
+        client.registerEventListener(gaps);
+        client.registerEventListener(latin1);
+        if (client.getEventListeners().stream()
+                .takeWhile(it -> !it.equals(latin1))
+                .anyMatch(
+                        it ->
+                                it.getClass()
+                                        .getName()
+                                        .contains("BinlogStreamingChangeEventSource$"))) {
+            throw new RetriableException("Debezium began to read the binary log too early");
+        }
+    }
+
+    private static @Nullable Object field(@Nullable Object owner, String name)
+            throws ReflectiveOperationException {
+        if (owner == null) {
+            return null;
+        }
+        for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                if (field.getName().equals(name)) {
+                    field.setAccessible(true);
+                    return field.get(owner);
+                }
+            }
+        }
+        throw new NoSuchFieldException(name);
+    }
+}

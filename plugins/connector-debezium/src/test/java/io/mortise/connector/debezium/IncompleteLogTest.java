@@ -1,0 +1,220 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.debezium;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.connector.debezium.Pipelines.Store;
+import io.mortise.connector.testing.SharedServer;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Changes that Debezium cannot take from a database's log are reported, and harm no other row. */
+class IncompleteLogTest {
+    @RegisterExtension
+    static final SharedServer<Pipelines> SHARED =
+            new SharedServer<>(Pipelines.class, Pipelines::new);
+
+    private final Pipelines pipelines = SHARED.server();
+
+    @AfterEach
+    void deleteConnectors() throws Exception {
+        pipelines.deleteConnectors();
+    }
+
+    private void postgres(String... statements) throws Exception {
+        pipelines.execute(Store.POSTGRESQL, statements);
+    }
+
+    /** Captures a table, and waits for the first copy of its only row. */
+    private String capture(Store store, String table, String... more) throws Exception {
+        String topic = pipelines.capture(store, table, more);
+        pipelines.broker.read(topic, 1);
+        return topic;
+    }
+
+    private void assertReported(String connector, int count, String... reasons) throws Exception {
+        pipelines.awaitRejected(connector, count);
+        assertThat(pipelines.broker.status(connector).path("lastRejected").toString())
+                .contains(reasons);
+    }
+
+    private void createPartitioned(String table) throws Exception {
+        postgres(
+                "CREATE TABLE " + table + " (id int PRIMARY KEY) PARTITION BY RANGE (id)",
+                "CREATE TABLE " + table + "_1 PARTITION OF " + table + " DEFAULT",
+                "INSERT INTO " + table + " VALUES (1)");
+    }
+
+    @Test
+    void aPartitionedTableBringsItsChanges() throws Exception {
+        createPartitioned("parts");
+        String topic = capture(Store.POSTGRESQL, "parts");
+        postgres("INSERT INTO parts VALUES (2)");
+        assertThat(pipelines.broker.read(topic, 2).getLast().value()).isEqualTo("{\"id\":2}");
+    }
+
+    @Test
+    @Tag("deep")
+    void aPublicationThatHidesAPartitionedTableIsReported() throws Exception {
+        createPartitioned("hidden");
+        postgres("CREATE PUBLICATION hidden FOR TABLE hidden");
+        capture(Store.POSTGRESQL, "hidden", "publication.name=hidden");
+        assertReported("hidden", 1, "publish_via_partition_root");
+    }
+
+    @Test
+    @Tag("deep")
+    void aTableThatLeavesThePublicationIsReported() throws Exception {
+        postgres("CREATE TABLE again (id int PRIMARY KEY)", "INSERT INTO again VALUES (1)");
+        String topic = capture(Store.POSTGRESQL, "again");
+        // Debezium updates the publication once more when it begins to read the log.
+        postgres("INSERT INTO again VALUES (2)");
+        pipelines.broker.read(topic, 2);
+        postgres("DROP TABLE again", "CREATE TABLE again (id int PRIMARY KEY)");
+        assertReported("again", 1, "[public.again]", "mortise_again");
+    }
+
+    @Test
+    @Tag("deep")
+    void theFirstCopyStaysBelowTheLimitOfAFetchOrNamesIt() throws Exception {
+        for (String table : new String[] {"fitting", "exceeding"}) {
+            postgres(
+                    "CREATE TABLE "
+                            + table
+                            + " AS SELECT repeat('x', 1000) FROM generate_series(1, 3000)");
+        }
+        pipelines.broker.read(
+                pipelines.capture(Store.POSTGRESQL, "fitting", "driver.maxResultBuffer=2M"), 3000);
+        pipelines.capture(Store.POSTGRESQL, "exceeding", "driver.maxResultBuffer=500K");
+        pipelines.awaitEqual(
+                () ->
+                        pipelines
+                                .broker
+                                .status("exceeding")
+                                .toString()
+                                .contains("snapshot.fetch.size"),
+                true);
+    }
+
+    @Test
+    void aDeletionWithoutItsKeyDeletesNoOtherRow() throws Exception {
+        assertDeletionIsRejected("keyless", "unwrap=true");
+    }
+
+    @Test
+    @Tag("deep")
+    void theTombstoneOfADeletionWithoutItsKeyIsRejectedToo() throws Exception {
+        assertDeletionIsRejected("keyless_events", "unwrap=false");
+    }
+
+    private void assertDeletionIsRejected(String table, String unwrap) throws Exception {
+        postgres(
+                "CREATE TABLE " + table + " (id int PRIMARY KEY, u int NOT NULL UNIQUE)",
+                "ALTER TABLE " + table + " REPLICA IDENTITY USING INDEX " + table + "_u_key",
+                "INSERT INTO " + table + " VALUES (1, 7)");
+        String topic = capture(Store.POSTGRESQL, table, unwrap);
+        postgres("DELETE FROM " + table, "INSERT INTO " + table + " VALUES (2, 8)");
+        assertThat(pipelines.broker.read(topic, 2).get(1).value()).contains("\"u\":8");
+        assertReported(table, unwrap.endsWith("true") ? 1 : 2, "REPLICA IDENTITY");
+    }
+
+    @ParameterizedTest
+    @Tag("deep")
+    @ValueSource(booleans = {false, true})
+    void generatedColumnsAndDeferrableKeysAreReported(boolean excluded) throws Exception {
+        String table = "derived_" + excluded;
+        postgres(
+                "CREATE TABLE "
+                        + table
+                        + " (id int PRIMARY KEY DEFERRABLE, twice int GENERATED ALWAYS AS (2 * id)"
+                        + " STORED)",
+                "ALTER TABLE " + table + " REPLICA IDENTITY FULL",
+                "INSERT INTO " + table + " VALUES (1)");
+        String topic =
+                capture(
+                        Store.POSTGRESQL,
+                        table,
+                        "column.exclude.list=" + (excluded ? ".*twice" : "none"));
+        postgres("UPDATE " + table + " SET id = 2");
+        pipelines.broker.read(topic, 3);
+        assertReported(table, excluded ? 1 : 2, "deferrable", excluded ? table : "[twice]");
+    }
+
+    @Test
+    void changesThatMySqlLogsInAnotherFormAreReported() throws Exception {
+        pipelines.execute(
+                Store.MYSQL,
+                "CREATE TABLE forms (id int PRIMARY KEY, j json)",
+                "CREATE TABLE uncaptured LIKE forms",
+                "INSERT INTO forms VALUES (1, json_object('a', 1, 'b', repeat('x', 100)))",
+                "INSERT INTO uncaptured SELECT * FROM forms");
+        String topic = capture(Store.MYSQL, "forms");
+        for (String table : new String[] {"uncaptured", "forms"}) {
+            pipelines.execute(
+                    Store.MYSQL,
+                    "SET binlog_row_value_options = PARTIAL_JSON",
+                    "UPDATE " + table + " SET j = json_set(j, '$.a', 2)",
+                    "SET binlog_format = STATEMENT",
+                    "/* a comment */ INSERT INTO `" + table + "` VALUES (2, NULL)");
+        }
+        pipelines.execute(
+                Store.MYSQL,
+                "XA START 'x'",
+                "INSERT INTO forms VALUES (3, NULL)",
+                "XA END 'x'",
+                "XA PREPARE 'x'",
+                "XA ROLLBACK 'x'",
+                "INSERT INTO forms VALUES (4, NULL)");
+        pipelines.broker.read(topic, 3);
+        assertReported("forms", 3, "PARTIAL_JSON", "binlog_format=ROW", "XA transaction");
+    }
+
+    @Test
+    @Tag("deep")
+    void compressedChangesOfMariaDbAreReported() throws Exception {
+        pipelines.execute(
+                Store.MARIADB,
+                "CREATE TABLE zipped (id int PRIMARY KEY, a text)",
+                "INSERT INTO zipped VALUES (1, '')");
+        capture(Store.MARIADB, "zipped");
+        pipelines.execute(
+                Store.MARIADB,
+                "SET GLOBAL log_bin_compress = ON",
+                "UPDATE zipped SET a = repeat('x', 1000)",
+                "SET GLOBAL log_bin_compress = OFF");
+        assertReported("zipped", 1, "log_bin_compress");
+    }
+
+    @Test
+    @Tag("deep")
+    void aSessionWithMinimalRowImagesStopsTheConnector() throws Exception {
+        pipelines.execute(
+                Store.MYSQL,
+                "CREATE TABLE minimal (id int PRIMARY KEY, a int, b int)",
+                "INSERT INTO minimal VALUES (1, 1, 1)");
+        capture(Store.MYSQL, "minimal");
+        pipelines.execute(
+                Store.MYSQL, "SET binlog_row_image = MINIMAL", "UPDATE minimal SET a = 2");
+        assertThat(pipelines.broker.awaitState("minimal", "FAILED").toString())
+                .contains("binlog_row_image=FULL");
+    }
+
+    @Test
+    @Tag("deep")
+    void aDomainOverAnEnumIsNamedAsTheCause() throws Exception {
+        postgres("CREATE DOMAIN feeling AS mood", "CREATE TABLE felt (id int PRIMARY KEY)");
+        try {
+            pipelines.capture(Store.POSTGRESQL, "felt");
+            assertThat(pipelines.broker.awaitState("felt", "FAILED").toString())
+                    .contains("domain over an enum");
+        } finally {
+            postgres("DROP DOMAIN feeling");
+        }
+    }
+}

@@ -12,6 +12,7 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
 import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SinkRun;
+import io.mortise.spi.testing.connector.ValueSample;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -102,7 +103,7 @@ final class FileSinkTest extends SinkConnectorTck {
     @Test
     void linesOfJsonAreCompact() throws Exception {
         assertThat(written(Map.of(), "{\"a\":\n 1.10}", null, "1e400"))
-                .containsExactly("{\"a\":1.10}", "null", "1E+400");
+                .containsExactly("{\"a\":1.10}", "null", "1e400");
         assertThat(files())
                 .singleElement()
                 .hasToString(data + "/out/orders-0-00000000000000000000.jsonl");
@@ -170,5 +171,35 @@ final class FileSinkTest extends SinkConnectorTck {
             harness.append(0, 0, null, "\"\\ud83d\"".getBytes(UTF_8));
             assertThatThrownBy(run::finish).hasMessageContaining("surrogate");
         }
+    }
+
+    @Override
+    protected SampleReader sampleReader() {
+        return number -> {
+            for (Path file : files()) {
+                for (String line : Files.readAllLines(file)) {
+                    if (line.startsWith("{\"id\":" + number + ",")) {
+                        return ValueSample.fromJson(line.getBytes(UTF_8));
+                    }
+                }
+            }
+            throw new AssertionError("no line has the id " + number);
+        };
+    }
+
+    @Test
+    void numbersKeepTheirTextAndNoFieldIsLost() throws Exception {
+        assertThat(
+                        written(
+                                Map.of(
+                                        "format",
+                                        "csv",
+                                        "csv.columns",
+                                        "a,b,c",
+                                        "errors.tolerance",
+                                        "all"),
+                                "{\"a\":0.00000000,\"b\":-0.0,\"c\":[0.0000001,true]}",
+                                "{\"a\":1,\"a\":2}"))
+                .containsExactly("a,b,c", "0.00000000,-0.0,\"[0.0000001,true]\"");
     }
 }

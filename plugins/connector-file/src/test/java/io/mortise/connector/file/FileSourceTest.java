@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -34,6 +35,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import java.util.stream.Stream;
 
 /** The kit, and what only files have. */
@@ -274,6 +278,8 @@ final class FileSourceTest extends SourceConnectorTck {
                 List.of("Sales\n\na,b\n1,2\n", "csv.skip.rows", "1", "{'a':'1','b':'2'}"),
                 List.of("Sales,\na,b\n1,2\n", "csv.skip.rows", "1", "{'a':'1','b':'2'}"),
                 List.of("sep=,\na,b\n1,2\n", "csv.skip.rows", "1", "{'a':'1','b':'2'}"),
+                List.of("a;b, c\n1;1,5\n", "csv.separator", ";", "{'a':'1','b, c':'1,5'}"),
+                List.of("Sales,\n,\na,b\n1,2\n", "csv.skip.rows", "1", "{'a':'1','b':'2'}"),
                 List.of("a,b\n1\n", "csv.allow.short.rows", "true", "{'a':'1'}"));
     }
 
@@ -366,5 +372,48 @@ final class FileSourceTest extends SourceConnectorTck {
             add("a.log", "2\n", UTF_8);
             assertThat(values(harness, 2)).containsExactly("1", "2");
         }
+    }
+
+    @Test
+    void emptyRowsAndTheHeadersOfConcatenatedFilesAreSkipped() throws Exception {
+        add("a.log", "\ufeffa,b\n1,2\n,\n\ufeffa,b\n\"\",\n", UTF_8);
+        try (SourceHarness harness = harness("format", "csv")) {
+            assertThat(values(harness, 2)).containsExactly("{'a':'1','b':'2'}", "{'a':'','b':''}");
+        }
+    }
+
+    /** Buffers for the longest allowed line of each file would need 30 GB. */
+    @Test
+    void openFilesHoldNoBuffers() throws Exception {
+        for (int i = 0; i < 500; i++) {
+            add(i + ".log", "1\n", UTF_8);
+        }
+        add("a.log", "\"" + "x".repeat(300_000) + "\"\n", UTF_8);
+        try (SourceHarness harness = harness("line.max.bytes", "60000000")) {
+            assertThat(brought(harness, 501)).hasSize(501);
+        }
+    }
+
+    @Test
+    void aLastLineThatNeverEndsIsReported() throws Exception {
+        add("a.log", "1\n2", UTF_8);
+        Files.setLastModifiedTime(data.resolve("in/a.log"), FileTime.fromMillis(0));
+        var text = new ByteArrayOutputStream();
+        var handler = new StreamHandler(text, new SimpleFormatter());
+        Logger log = Logger.getLogger("io.mortise.connector.file.source.FileSourceTask");
+        log.addHandler(handler);
+        try (SourceHarness harness = harness()) {
+            brought(harness, 1);
+        } finally {
+            log.removeHandler(handler);
+            handler.close();
+        }
+        assertThat(text.toString(UTF_8)).containsOnlyOnce("complete=true");
+    }
+
+    @Override
+    protected SampleWriter sampleWriter() {
+        return (number, sample) ->
+                add("a.log", new String(sample.toJson(number), UTF_8) + "\n", UTF_8);
     }
 }

@@ -53,7 +53,8 @@ public record ValueSample(@Nullable String text, @Nullable BigDecimal amount) {
         return new ValueSample(text, new BigDecimal(amount));
     }
 
-    byte[] toJson(long id) {
+    /** Returns a JSON object with the given id and the two fields. */
+    public byte[] toJson(long id) {
         String escaped =
                 text == null
                         ? null
@@ -65,9 +66,9 @@ public record ValueSample(@Nullable String text, @Nullable BigDecimal amount) {
     }
 
     /** Reads the two fields from a JSON object that has each of them once. */
-    static ValueSample fromJson(byte[] bytes) {
+    public static ValueSample fromJson(byte[] bytes) {
         String json = new String(bytes, UTF_8);
-        String text = field(json, "\"text\"\\s*:\\s*(?:null|\"((?:[^\"\\\\]|\\\\.)*)\")");
+        String text = field(json, "\"text\"\\s*:\\s*(?:null|\"((?:[^\"\\\\]++|\\\\.)*+)\")");
         String amount = field(json, "\"amount\"\\s*:\\s*(?:null|\"?([-+.\\deE]+))");
         return new ValueSample(
                 text == null

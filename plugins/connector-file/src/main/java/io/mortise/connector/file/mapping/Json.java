@@ -35,11 +35,25 @@ final class Json {
                 throw new IllegalArgumentException("it is empty and no JSON");
             }
             return json;
-        } catch (JsonProcessingException e) {
-            String words = e.getOriginalMessage().replaceFirst("(?s) \\(start marker.*", "");
-            throw new IllegalArgumentException("it is no JSON: " + words, e);
         } catch (IOException e) {
-            throw new IllegalArgumentException("it is no JSON", e);
+            throw invalid(e);
         }
+    }
+
+    /** Parses a value with {@link VerbatimJson}, and fails like {@link #read}. */
+    static JsonNode readVerbatim(byte[] bytes) {
+        try {
+            return VerbatimJson.read(bytes);
+        } catch (IOException e) {
+            throw invalid(e);
+        }
+    }
+
+    private static IllegalArgumentException invalid(IOException failure) {
+        String detail =
+                failure instanceof JsonProcessingException e
+                        ? ": " + e.getOriginalMessage().replaceFirst("(?s) \\(start marker.*", "")
+                        : "";
+        return new IllegalArgumentException("it is no JSON" + detail, failure);
     }
 }

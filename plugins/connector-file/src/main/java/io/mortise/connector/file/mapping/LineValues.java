@@ -28,6 +28,7 @@ public final class LineValues {
     private final char separator;
     private final boolean shortRows;
     private List<String> headings = List.of();
+    private @Nullable String markedHeader;
 
     /** The headings, with a number added to repeated ones. */
     private List<String> columns = List.of();
@@ -45,9 +46,17 @@ public final class LineValues {
         return header;
     }
 
-    /** Returns true if the line is blank and the format has no value for such lines. */
+    /** Returns true if the line has no value. Spreadsheets save an empty row as separators only. */
     public boolean isBlank(String line) {
-        return !format.equals("text") && line.isBlank() && line.indexOf(separator) < 0;
+        if (format.equals("csv")) {
+            for (int i = 0; i < line.length(); i++) {
+                if (line.charAt(i) != separator && !Character.isWhitespace(line.charAt(i))) {
+                    return false;
+                }
+            }
+            return true;
+        }
+        return !format.equals("text") && line.isBlank();
     }
 
     /**
@@ -65,6 +74,7 @@ public final class LineValues {
                     "it only names the separator: set csv.separator, and csv.skip.rows to 1");
         }
         headings = csv.parse(line);
+        markedHeader = "\ufeff" + line;
         if (headings.size() == 1 && !line.startsWith("\"")) {
             for (String other : List.of("\t", ";", ",", "|")) {
                 if (line.contains(other)) {
@@ -74,6 +84,9 @@ public final class LineValues {
                                     + "', or csv.skip.rows if it is a title");
                 }
             }
+        }
+        if (separator == ',' && headings.size() > 1) {
+            requireMostlyCommas(line);
         }
         Set<String> taken = new HashSet<>(headings);
         Map<String, Integer> counts = new HashMap<>();
@@ -86,6 +99,19 @@ public final class LineValues {
                 } while (!taken.add(name));
             }
             columns.add(name);
+        }
+    }
+
+    /** Detects a header such as {@code id;price, EUR}, whose comma is part of a heading. */
+    private void requireMostlyCommas(String line) {
+        String unquoted = line.replaceAll("\"[^\"]*\"", "");
+        for (char other : new char[] {';', '\t'}) {
+            if (unquoted.chars().filter(it -> it == other).count() >= headings.size() - 1) {
+                throw new IllegalArgumentException(
+                        "commas do not seem to separate its columns: set csv.separator to '"
+                                + (other == '\t' ? "tab" : other)
+                                + "', or quote the headings");
+            }
         }
     }
 
@@ -107,7 +133,9 @@ public final class LineValues {
         return switch (format) {
             case "text" -> new TextNode(line).toString().getBytes(UTF_8);
             case "csv" -> {
-                List<String> fields = csv.parse(line);
+                // Files that were concatenated repeat their byte order mark with their header.
+                List<String> fields =
+                        csv.parse(line.equals(markedHeader) ? line.substring(1) : line);
                 yield fields.size() > 1 && fields.equals(headings)
                         ? null
                         : row(fields).toString().getBytes(UTF_8);

@@ -59,7 +59,7 @@ public final class LineWriter {
         if (format.equals("text")) {
             return text(value);
         }
-        JsonNode json = value == null ? Json.NODES.nullNode() : Json.read(value);
+        JsonNode json = value == null ? Json.NODES.nullNode() : Json.readVerbatim(value);
         String line = format.equals("csv") ? row(json) : json.toString();
         if (hasSurrogate(line) && !UTF_8.newEncoder().canEncode(line)) {
             throw new IllegalArgumentException(
@@ -100,10 +100,7 @@ public final class LineWriter {
         for (String column : columns) {
             JsonNode field = json.path(column);
             boolean absent = field.isNull() || field.isMissingNode();
-            fields.add(
-                    absent
-                            ? ""
-                            : csv.field(field.isValueNode() ? field.asText() : field.toString()));
+            fields.add(absent ? "" : csv.field(VerbatimJson.text(field)));
         }
         return csv.line(fields);
     }

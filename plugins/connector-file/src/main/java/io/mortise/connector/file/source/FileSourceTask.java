@@ -33,6 +33,7 @@ public final class FileSourceTask implements SourceTask {
     private static final int MOST_RECORDS = 2_000;
     private static final int MOST_BYTES = 4 << 20;
     private static final long LOOK_AGAIN_MILLIS = 100;
+    private static final long STALL_MILLIS = 10_000;
 
     private final TaskContext context;
     private final WatchedFiles watched;
@@ -167,11 +168,24 @@ public final class FileSourceTask implements SourceTask {
                 continue;
             }
             if (file.isAt(path) && !file.isCut()) {
+                warnIfStalled(path, file);
                 return null;
             }
             advance(path, file);
         }
         return null;
+    }
+
+    private void warnIfStalled(Path path, TailedFile file) throws IOException {
+        if (!file.isRenamed()
+                && file.isStalledSince(context.plugin().clock().wallMillis() - STALL_MILLIS)) {
+            LOG.warn(
+                    "Connector {}: {} is not read beyond byte {}, because a line break or a closing"
+                            + " quote is missing. Set complete=true if the file will not grow",
+                    context.connector(),
+                    path,
+                    file.place().bytes());
+        }
     }
 
     private void skip(Path path, FilePosition place, UnfitLineException unfit) {

@@ -24,7 +24,11 @@ final class LineReader implements AutoCloseable {
     private final int unit;
     private final boolean bigEndian;
     private final int longest;
-    private final ByteBuffer buffer;
+
+    /**
+     * Grows with the current line and is released at the end of the file, as many files stay open.
+     */
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
 
     /** Where the first line begins: behind a byte order mark. */
     private final int first;
@@ -53,7 +57,7 @@ final class LineReader implements AutoCloseable {
         this.splitsAtCr = splitsAtCr;
         this.channel = FileChannel.open(path, StandardOpenOption.READ);
         this.longest = longest;
-        this.buffer = ByteBuffer.allocate(Math.max(longest, CHUNK) + CHUNK).flip();
+
         try {
             byte[] mark = head(3);
             Charset marked = markedAs(mark);
@@ -145,6 +149,11 @@ final class LineReader implements AutoCloseable {
         position += length;
     }
 
+    /** Frees the buffer. An incomplete line in it will be read again. */
+    void releaseBuffer() {
+        buffer = ByteBuffer.allocate(0);
+    }
+
     /** Returns the character that ended the last line. */
     char terminator() {
         return terminator;
@@ -231,7 +240,17 @@ final class LineReader implements AutoCloseable {
 
     private boolean fill() throws IOException {
         long end = position + buffer.remaining();
-        buffer.compact();
+        if (buffer.remaining() < buffer.capacity()) {
+            buffer.compact();
+        } else {
+            long unread = channel.size() - end;
+            if (unread <= 0) {
+                return false;
+            }
+            long wanted = Math.max(2L * buffer.capacity(), Math.min(unread, CHUNK));
+            buffer =
+                    ByteBuffer.allocate((int) Math.min(wanted, (long) longest + CHUNK)).put(buffer);
+        }
         int read = channel.read(buffer, end);
         buffer.flip();
         return read > 0;

@@ -34,6 +34,7 @@ final class TailedFile implements AutoCloseable {
     /** The size of the file when {@link #modifiedMillis} was read. */
     private long knownSize;
 
+    private long stalledSize;
     private int checkedBytes;
     private String checksum = "0";
 
@@ -152,6 +153,26 @@ final class TailedFile implements AutoCloseable {
      * @throws UnfitLineException the line holds no value; the next call goes on behind it
      */
     byte @Nullable [] next() throws IOException {
+        byte[] value = nextValue();
+        if (value == null) {
+            lines.releaseBuffer();
+        }
+        return value;
+    }
+
+    /** Returns true once for each incomplete last row that has not grown since the given time. */
+    boolean isStalledSince(long wallMillis) throws IOException {
+        long size = lines.size();
+        if (size <= lines.position()
+                || size == stalledSize
+                || Files.getLastModifiedTime(path).toMillis() > wallMillis) {
+            return false;
+        }
+        stalledSize = size;
+        return true;
+    }
+
+    private byte @Nullable [] nextValue() throws IOException {
         if (!headed) {
             headed = readHeader();
             if (!headed) {

@@ -4,7 +4,9 @@ package io.mortise.connector.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.RejectedRecordException;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
@@ -51,8 +53,7 @@ final class MqttSinkTask implements SinkTask {
 
     MqttSinkTask(TaskContext context) {
         settings = context.settings();
-        String id = settings.text("client.id");
-        clientId = (id.isEmpty() ? "mortise-" + context.connector() : id) + "-" + context.index();
+        clientId = Remote.clientId(context);
         tolerant = settings.text("errors.tolerance").equals("all");
     }
 
@@ -81,8 +82,10 @@ final class MqttSinkTask implements SinkTask {
     public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
         List<RejectedRecord> rejected = new ArrayList<>();
         List<Outgoing> window = new ArrayList<>();
+        SinkRecord current = null;
         try {
             for (SinkRecord record : records) {
+                current = record;
                 if (cameBy(record)) {
                     continue;
                 }
@@ -101,8 +104,20 @@ final class MqttSinkTask implements SinkTask {
             failed = false;
         } catch (MqttException e) {
             failed = true;
-            throw Remote.explain(e);
+            Exception failure = Remote.explain(e);
+            SinkRecord unwritten = window.isEmpty() ? current : window.getFirst().record();
+            if (!(failure instanceof RetriableException)
+                    || unwritten == null
+                    || unwritten.equals(records.getFirst())) {
+                throw failure;
+            }
+            report(rejected, rejections);
+            throw new PartialWriteException(unwritten, failure);
         }
+        report(rejected, rejections);
+    }
+
+    private static void report(List<RejectedRecord> rejected, Rejections rejections) {
         if (!rejected.isEmpty()) {
             rejections.add(rejected);
         }

@@ -28,31 +28,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** Has a session at the other broker, and acknowledges what is in topics here. */
 final class MqttSourceTask implements SourceTask {
     private static final int MOST = 1_000;
+    private static final int MAX_QUEUED_BYTES = 8 << 20;
     private static final long WAIT_MILLIS = 500;
 
     /** At QoS 2 the client takes a message over (PUBREC) before it is durable here. */
     private static final int QOS = 1;
 
     private final Settings settings;
-    private final String connector;
+    private final String shareName;
     private final String clientId;
     private final boolean shared;
     private final List<Arrived> polled = new ArrayList<>();
     private @Nullable Connection connection;
 
-    private record Arrived(String topic, MqttMessage message) {}
+    private record Arrived(String topic, MqttMessage message) {
+        /** Returns the share of the queue's bytes. A larger message takes the whole queue. */
+        int bytes() {
+            return Math.min(message.getPayload().length, MAX_QUEUED_BYTES);
+        }
+    }
 
     MqttSourceTask(TaskContext context) {
         settings = context.settings();
-        connector = context.connector();
+        shareName = Remote.name(context);
         shared = context.count() > 1;
-        String id = settings.text("client.id");
-        clientId = (id.isEmpty() ? "mortise-" + connector : id) + "-" + context.index();
+        clientId = Remote.clientId(context);
     }
 
     @Override
@@ -71,7 +77,7 @@ final class MqttSourceTask implements SourceTask {
             String filter = settings.text(Remote.REMOTE) + settings.text(MqttSource.FILTER);
             var subscription =
                     new MqttSubscription(
-                            shared ? "$share/mortise-" + connector + "/" + filter : filter, QOS);
+                            shared ? "$share/" + shareName + "/" + filter : filter, QOS);
             subscription.setNoLocal(!shared); // MQTT 5.0, 3.8.3.1: not for shared ones
             subscription.setRetainHandling(1);
             int refusal = Remote.refusal(opened.client.subscribe(subscription));
@@ -100,6 +106,7 @@ final class MqttSourceTask implements SourceTask {
         polled.clear();
         polled.add(first);
         open.arrived.drainTo(polled, MOST - 1);
+        open.room.release(polled.stream().mapToInt(Arrived::bytes).sum());
         for (Arrived each : polled) {
             if (!isOurs(each.message())) {
                 records.add(record(each));
@@ -197,6 +204,7 @@ final class MqttSourceTask implements SourceTask {
     private static final class Connection implements MqttCallback {
         final MqttAsyncClient client;
         final BlockingQueue<Arrived> arrived = new ArrayBlockingQueue<>(2 * MOST);
+        final Semaphore room = new Semaphore(MAX_QUEUED_BYTES);
         volatile @Nullable String lost;
         volatile boolean closed;
 
@@ -208,6 +216,9 @@ final class MqttSourceTask implements SourceTask {
         @Override
         public void messageArrived(String topic, MqttMessage message) throws Exception {
             var next = new Arrived(topic, message);
+            while (!closed && !room.tryAcquire(next.bytes(), WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+                Thread.onSpinWait();
+            }
             while (!closed && !arrived.offer(next, WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
                 Thread.onSpinWait();
             }

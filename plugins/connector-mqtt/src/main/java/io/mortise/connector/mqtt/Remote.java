@@ -8,6 +8,7 @@ import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.connector.TrustedCertificates;
 
 import org.eclipse.paho.mqttv5.client.IMqttToken;
@@ -46,7 +47,8 @@ final class Remote {
                 Setting.text("password", "of that user").hidden().in("Connection"),
                 Setting.text(
                                 "client.id",
-                                "with the task's number behind it; by default of the name")
+                                "the task's number is appended; by default made of the connector's"
+                                        + " name and the broker's id")
                         .in("Connection"),
                 Setting.text(LOCAL, "what topics here begin with and topics there do not")
                         .in("Messages"),
@@ -95,6 +97,17 @@ final class Remote {
                         .filter(it -> it >= MqttReturnCode.RETURN_CODE_UNSPECIFIED_ERROR)
                         .findFirst()
                         .orElse(0);
+    }
+
+    /** Returns a name that differs between connectors, also between those of different brokers. */
+    static String name(TaskContext context) {
+        return "mortise-" + context.qualifiedName().replace('@', '-');
+    }
+
+    /** Returns the Client Identifier of a task. */
+    static String clientId(TaskContext context) {
+        String id = context.settings().text("client.id");
+        return (id.isEmpty() ? name(context) : id) + "-" + context.index();
     }
 
     static MqttAsyncClient client(Settings settings, String id) throws MqttException {

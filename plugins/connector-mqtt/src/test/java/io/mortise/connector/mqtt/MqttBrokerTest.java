@@ -66,4 +66,28 @@ class MqttBrokerTest {
         return "{\"type\": \"%s\", %s \"url\": \"%s\", \"bridge.name\": \"plant\"}"
                 .formatted(type, more, server.url());
     }
+
+    @Test
+    void twoBrokersWithTheSameConnectorBothGetEveryMessage(@TempDir Path one, @TempDir Path two)
+            throws Exception {
+        try (var remote = new Mosquitto();
+                var first = ConnectorBroker.start(one, "connector-mqtt");
+                var second = ConnectorBroker.start(two, "connector-mqtt")) {
+            for (ConnectorBroker site : List.of(first, second)) {
+                site.topic("cmd", 1);
+                site.connector(
+                        "in",
+                        "connector-mqtt",
+                        "",
+                        "{\"type\": \"source\", \"url\": \"%s\"}".formatted(remote.url()));
+                site.awaitState("in", "RUNNING");
+            }
+            remote.publish(List.of("cmd", "cmd"), List.of("a", "b"));
+            for (ConnectorBroker site : List.of(first, second)) {
+                assertThat(site.read("cmd", 2))
+                        .extracting(it -> it.value())
+                        .containsExactly("a", "b");
+            }
+        }
+    }
 }

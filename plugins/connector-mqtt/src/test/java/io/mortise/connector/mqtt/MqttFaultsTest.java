@@ -3,10 +3,12 @@
 package io.mortise.connector.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.UnsupportedHeaders;
 import io.mortise.spi.record.Header;
@@ -20,9 +22,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -100,5 +108,68 @@ class MqttFaultsTest {
         assertThat(PropertyMapping.headers(properties))
                 .extracting(Header::name)
                 .containsExactly("content-type", "reply-to", "correlation-id", "user.reply-to");
+    }
+
+    @Test
+    void largeMessagesWaitAtTheOtherBroker() throws Exception {
+        try (var server = new Mosquitto();
+                var harness =
+                        new SourceHarness(new MqttSource(), "in", Map.of("url", server.url()));
+                var run = harness.task()) {
+            run.start();
+            server.publish(
+                    Collections.nCopies(6, "t"), Collections.nCopies(6, "x".repeat(3 << 20)));
+            ConnectorBroker.await(
+                    () -> {
+                        List<SourceRecord> polled = run.poll();
+                        assertThat(polled.size()).isLessThanOrEqualTo(2);
+                        run.commit(polled);
+                        return harness.records().size() == 6;
+                    },
+                    () -> "messages are missing");
+        }
+    }
+
+    @Test
+    void aQuotaKeepsWhatWasAcknowledged() throws Exception {
+        try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var harness =
+                        new SinkHarness(
+                                new MqttSink(),
+                                "out",
+                                Map.of("url", "tcp://127.0.0.1:" + listener.getLocalPort()),
+                                "t");
+                var run = harness.task()) {
+            Thread.ofVirtual().start(() -> acceptTwoMessages(listener));
+            for (int i = 0; i < 4; i++) {
+                harness.append(0, i, null, new byte[1]);
+            }
+            run.start();
+            assertThatThrownBy(() -> run.put(4))
+                    .isInstanceOfSatisfying(
+                            PartialWriteException.class,
+                            it -> assertThat(it.firstUnwritten().offset()).isEqualTo(2));
+        }
+    }
+
+    /** Acts as a broker that answers from the third PUBLISH on with Quota exceeded. */
+    private static void acceptTwoMessages(ServerSocket listener) {
+        try (Socket client = listener.accept()) {
+            InputStream in = client.getInputStream();
+            int published = 0;
+            for (int header = in.read(); header >= 0; header = in.read()) {
+                byte[] body = in.readNBytes(in.read());
+                if (header >> 4 == 1) {
+                    client.getOutputStream().write(new byte[] {0x20, 3, 0, 0, 0});
+                } else if (header >> 4 == 3) {
+                    int id = 2 + body[1];
+                    byte reason = (byte) (++published > 2 ? 0x97 : 0);
+                    client.getOutputStream()
+                            .write(new byte[] {0x40, 4, body[id], body[id + 1], reason, 0});
+                }
+            }
+        } catch (IOException closed) {
+            // The sink has disconnected.
+        }
     }
 }

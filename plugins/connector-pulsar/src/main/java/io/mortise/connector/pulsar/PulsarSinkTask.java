@@ -4,6 +4,7 @@ package io.mortise.connector.pulsar;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
@@ -48,6 +49,9 @@ final class PulsarSinkTask implements SinkTask {
     private @Nullable ProducerNames names;
 
     private long largestTakenBytes;
+
+    /** The number of records of the current batch that were acknowledged or rejected. */
+    private int completed;
 
     /** Dead letters of several origins may lie in one partition. */
     private record Route(String origin, int partition, String producerName) {}
@@ -106,6 +110,15 @@ final class PulsarSinkTask implements SinkTask {
 
     @Override
     public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
+        completed = 0;
+        try {
+            deliver(records, rejections);
+        } catch (RetriableException e) {
+            throw completed == 0 ? e : new PartialWriteException(records.get(completed), e);
+        }
+    }
+
+    private void deliver(List<SinkRecord> records, Rejections rejections) throws Exception {
         List<Sent> sent = new ArrayList<>(records.size());
         for (SinkRecord record : records) {
             Map<String, String> properties;
@@ -135,6 +148,7 @@ final class PulsarSinkTask implements SinkTask {
             String why = each.refused();
             if (why == null) {
                 largestTakenBytes = Math.max(largestTakenBytes, size(each.record()));
+                completed++;
             } else {
                 reject(each.record(), why, rejections);
             }
@@ -149,6 +163,7 @@ final class PulsarSinkTask implements SinkTask {
             throw new RejectedRecordException(rejected);
         }
         rejections.add(List.of(rejected));
+        completed++;
     }
 
     private static long size(SinkRecord record) {

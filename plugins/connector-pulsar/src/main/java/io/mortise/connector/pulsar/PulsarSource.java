@@ -44,7 +44,13 @@ final class PulsarSource implements SourceConnector {
                                         + " Pulsar's topic.")
                         .orElse("${topic}"));
         settings.add(
-                Setting.text("subscription", "Durable, in Pulsar; default: the connector's name."));
+                Setting.text(
+                        "subscription",
+                        "Durable, in Pulsar; default: the connector's name and the broker's id."));
+        settings.add(
+                Setting.integer("prefetch", "Messages of each partition that are held in memory.")
+                        .between(1, 10_000)
+                        .orElse("500"));
         settings.add(
                 Setting.text("start", "Where a new subscription begins.")
                         .oneOf("earliest", "latest")

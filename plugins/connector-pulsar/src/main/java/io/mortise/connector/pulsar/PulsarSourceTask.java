@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -40,7 +41,7 @@ import java.util.concurrent.TimeUnit;
 final class PulsarSourceTask implements SourceTask {
     private static final int BATCH = 1_000;
     private static final int RECEIVED = 2_000;
-    private static final int AHEAD = 500;
+    private static final int MAX_QUEUED_BYTES = 8 << 20;
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final TaskContext context;
@@ -53,11 +54,19 @@ final class PulsarSourceTask implements SourceTask {
     /** One for each client: a late message of an earlier one would hide all before it. */
     private BlockingQueue<Received> received = new ArrayBlockingQueue<>(RECEIVED);
 
+    /** The bytes that are free in {@link #received}. */
+    private Semaphore room = new Semaphore(MAX_QUEUED_BYTES);
+
     private List<String> partitions = List.of();
     private long lookedNanos;
 
     /** A message of a partition. */
-    private record Received(String partition, Message<byte[]> message) {}
+    private record Received(String partition, Message<byte[]> message) {
+        /** Returns the share of the queue's bytes. A larger message takes the whole queue. */
+        int bytes() {
+            return Math.min(message.size(), MAX_QUEUED_BYTES);
+        }
+    }
 
     PulsarSourceTask(TaskContext context) {
         this.context = context;
@@ -106,8 +115,11 @@ final class PulsarSourceTask implements SourceTask {
     private Consumer<byte[]> consumer(PulsarClient from, String partition)
             throws RetriableException, InterruptedException {
         BlockingQueue<Received> to = received;
+        Semaphore free = room;
         String subscription =
-                settings.has("subscription") ? settings.text("subscription") : context.connector();
+                settings.has("subscription")
+                        ? settings.text("subscription")
+                        : context.qualifiedName().replace('@', '-');
         return Connection.answer(
                 "cannot subscribe to " + partition,
                 from.newConsumer(Schema.BYTES)
@@ -118,15 +130,16 @@ final class PulsarSourceTask implements SourceTask {
                                 settings.text("start").equals("latest")
                                         ? SubscriptionInitialPosition.Latest
                                         : SubscriptionInitialPosition.Earliest)
-                        .receiverQueueSize(AHEAD)
+                        .receiverQueueSize((int) settings.integer("prefetch"))
                         .messageListener(
-                                (_, message) -> receive(to, new Received(partition, message)))
+                                (_, message) -> receive(to, free, new Received(partition, message)))
                         .subscribeAsync());
     }
 
     /** Holds the client's thread up while the broker takes nothing. */
-    private static void receive(BlockingQueue<Received> to, Received message) {
+    private static void receive(BlockingQueue<Received> to, Semaphore room, Received message) {
         try {
+            room.acquire(message.bytes());
             to.put(message);
         } catch (InterruptedException ends) {
             Thread.currentThread().interrupt();
@@ -141,6 +154,7 @@ final class PulsarSourceTask implements SourceTask {
         if (first != null) {
             messages.add(first);
             received.drainTo(messages, BATCH);
+            room.release(messages.stream().mapToInt(Received::bytes).sum());
         }
         List<SourceRecord> records = new ArrayList<>(messages.size());
         for (Received each : messages) {
@@ -212,9 +226,11 @@ final class PulsarSourceTask implements SourceTask {
         consumers.clear();
         if (open != null) {
             received.clear(); // frees a listener that waits
+            room.release(MAX_QUEUED_BYTES);
             Clients.close(open);
         }
         received = new ArrayBlockingQueue<>(RECEIVED);
+        room = new Semaphore(MAX_QUEUED_BYTES);
         done.clear();
     }
 

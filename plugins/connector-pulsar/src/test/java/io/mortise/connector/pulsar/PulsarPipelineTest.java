@@ -174,4 +174,20 @@ class PulsarPipelineTest {
         }
         return values;
     }
+
+    @Test
+    void twoBrokersWithTheSameConnectorBothGetEveryMessage(@TempDir Path other) throws Exception {
+        String settings =
+                "{\"type\": \"source\", \"service.url\": \"%s\", \"pulsar.topics\": \"sites\"}"
+                        .formatted(pulsar.url());
+        send("sites", 0, 3);
+        try (ConnectorBroker first = ConnectorBroker.start(data, "connector-pulsar");
+                ConnectorBroker second = ConnectorBroker.start(other, "connector-pulsar")) {
+            for (ConnectorBroker site : List.of(first, second)) {
+                site.topic("sites", 1);
+                site.connector("in", "connector-pulsar", "sites", settings);
+                assertThat(site.read("sites", 3)).hasSize(3);
+            }
+        }
+    }
 }

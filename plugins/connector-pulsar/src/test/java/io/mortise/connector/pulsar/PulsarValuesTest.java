@@ -8,15 +8,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.AwkwardValues;
+import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.SharedServer;
 import io.mortise.connector.testing.TlsCheck;
 import io.mortise.spi.connector.Guarantee;
+import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SourceHarness;
 
+import org.apache.pulsar.client.api.ProducerAccessMode;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -120,6 +125,52 @@ class PulsarValuesTest {
                         trusted.toString());
         try (var sink = new SinkHarness(new PulsarSink(), "tls", settings, "tls")) {
             sink.test();
+        }
+    }
+
+    @Tag("deep")
+    @Test
+    void largeMessagesWaitInPulsar() throws Exception {
+        var settings = Map.of("service.url", url, "pulsar.topics", "large", "prefetch", "3");
+        try (var client = PulsarClient.builder().serviceUrl(url).build();
+                var producer = client.newProducer().topic("large").create();
+                var source = new SourceHarness(new PulsarSource(), "large", settings);
+                var run = source.task()) {
+            run.start();
+            for (int i = 0; i < 6; i++) {
+                producer.send(new byte[3 << 20]);
+            }
+            ConnectorBroker.await(
+                    () -> {
+                        List<SourceRecord> polled = run.poll();
+                        assertThat(polled.size()).isLessThanOrEqualTo(2);
+                        run.commit(polled);
+                        return source.records().size() == 6;
+                    },
+                    () -> "messages are missing");
+        }
+    }
+
+    /** The producer for the second origin cannot be created, because the other one is exclusive. */
+    @Test
+    void aFailureKeepsWhatWasAcknowledged() throws Exception {
+        try (var client = PulsarClient.builder().serviceUrl(url).build();
+                var _ =
+                        client.newProducer()
+                                .topic("taken")
+                                .accessMode(ProducerAccessMode.Exclusive)
+                                .create();
+                var sink =
+                        new SinkHarness(
+                                new PulsarSink(), "part", Map.of("service.url", url), "free");
+                var run = sink.task()) {
+            sink.append(0, 0, null, new byte[1]);
+            sink.append(new SinkRecord("taken", "free", 0, 1, -1, null, new byte[1], List.of()));
+            run.start();
+            assertThatThrownBy(() -> run.put(2))
+                    .isInstanceOfSatisfying(
+                            PartialWriteException.class,
+                            it -> assertThat(it.firstUnwritten().offset()).isOne());
         }
     }
 }

@@ -46,6 +46,11 @@ final class KafkaSinkTask implements SinkTask {
     private @Nullable KafkaProducer<byte[], byte[]> producer;
     private int most;
 
+    /**
+     * The cluster refused one of several records. Those before {@code firstFailed} were accepted.
+     */
+    private record Refusal(int firstFailed, String why) {}
+
     KafkaSinkTask(TaskContext context) {
         settings = context.settings();
         positions =
@@ -103,33 +108,46 @@ final class KafkaSinkTask implements SinkTask {
 
     @Override
     public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
-        List<SinkRecord> fitting = new ArrayList<>(records);
-        List<RejectedRecord> rejected = new ArrayList<>();
-        for (SinkRecord record : records) {
-            if (size(record) > most) {
-                rejected.add(
-                        new RejectedRecord(
-                                record,
-                                "has %d bytes, more than producer.max.request.size, %d"
-                                        .formatted(size(record), most)));
+        int start = 0;
+        for (int i = 0; i < records.size(); i++) {
+            int size = size(records.get(i));
+            if (size > most) {
+                deliver(records.subList(start, i), rejections);
+                String why =
+                        "has %d bytes, more than producer.max.request.size, %d"
+                                .formatted(size, most);
+                reject(new RejectedRecord(records.get(i), why), rejections);
+                start = i + 1;
             }
         }
-        while (true) {
-            if (!rejected.isEmpty() && !tolerant) {
-                RejectedRecord first = rejected.getFirst();
-                List<SinkRecord> before = records.subList(0, records.indexOf(first.source()));
-                if (!before.isEmpty()) {
-                    put(before, rejections); // may stop at an earlier one
-                }
-                throw new RejectedRecordException(first);
-            }
-            rejected.forEach(it -> fitting.remove(it.source()));
-            RejectedRecord refused = write(fitting, records, rejected, rejections);
-            if (refused == null) {
-                return;
-            }
-            rejected.add(refused);
+        deliver(records.subList(start, records.size()), rejections);
+    }
+
+    /**
+     * Writes records, and halves them after a refusal. Only a record that is refused alone is
+     * rejected, because the producer may report the same error for its whole batch or transaction.
+     */
+    private void deliver(List<SinkRecord> records, Rejections rejections) throws Exception {
+        Refusal refusal = records.isEmpty() ? null : write(records, records);
+        if (refusal == null) {
+            return;
         }
+        if (records.size() == 1) {
+            reject(new RejectedRecord(records.getFirst(), refusal.why()), rejections);
+            return;
+        }
+        int start = transactional ? 0 : refusal.firstFailed();
+        int middle = (start + records.size()) / 2;
+        deliver(records.subList(start, middle), rejections);
+        deliver(records.subList(middle, records.size()), rejections);
+    }
+
+    private void reject(RejectedRecord rejected, Rejections rejections) throws Exception {
+        if (!tolerant) {
+            throw new RejectedRecordException(rejected);
+        }
+        rejections.add(List.of(rejected));
+        write(List.of(), List.of(rejected.source()));
     }
 
     private static int size(SinkRecord record) {
@@ -146,13 +164,9 @@ final class KafkaSinkTask implements SinkTask {
      * One transaction.
      *
      * @param passed whose positions it moves
-     * @return a record that the other cluster refused for what it is: nothing was written
+     * @return null, or the refusal that aborted the transaction
      */
-    private @Nullable RejectedRecord write(
-            List<SinkRecord> records,
-            List<SinkRecord> passed,
-            List<RejectedRecord> rejected,
-            Rejections rejections)
+    private @Nullable Refusal write(List<SinkRecord> records, List<SinkRecord> passed)
             throws Exception {
         KafkaProducer<byte[], byte[]> open = producer;
         if (open == null) {
@@ -160,7 +174,7 @@ final class KafkaSinkTask implements SinkTask {
         }
         try {
             begin(open);
-            RejectedRecord refused = send(open, records);
+            Refusal refused = send(open, records);
             if (refused != null) {
                 abort(open);
                 return refused;
@@ -169,14 +183,6 @@ final class KafkaSinkTask implements SinkTask {
             for (SinkRecord record : passed) {
                 next.put(
                         new SinkPartition(record.topic(), record.partition()), record.offset() + 1);
-            }
-            if (!rejected.isEmpty()) {
-                try {
-                    rejections.add(rejected);
-                } catch (RuntimeException nobodyHasThem) {
-                    abort(open);
-                    throw nobodyHasThem;
-                }
             }
             if (transactional) {
                 next.forEach((partition, at) -> open.send(positions.position(partition, at)));
@@ -205,10 +211,10 @@ final class KafkaSinkTask implements SinkTask {
      * Sends records up to the first failure, and waits. A refused record fails its neighbours and
      * the transaction, so it is looked for before any other failure counts.
      *
-     * @return the first that can never be taken; null if all were taken
+     * @return null if all records were written
      */
-    private @Nullable RejectedRecord send(
-            KafkaProducer<byte[], byte[]> open, List<SinkRecord> records) throws Exception {
+    private @Nullable Refusal send(KafkaProducer<byte[], byte[]> open, List<SinkRecord> records)
+            throws Exception {
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         Exception failure = null;
         try {
@@ -222,13 +228,15 @@ final class KafkaSinkTask implements SinkTask {
             failure = e;
         }
         open.flush();
+        int firstFailed = sent.size();
         for (int i = 0; i < sent.size(); i++) {
             try {
                 sent.get(i).get();
             } catch (ExecutionException e) {
+                firstFailed = Math.min(firstFailed, i);
                 if (isRefusal(e.getCause())) {
-                    return new RejectedRecord(
-                            records.get(i),
+                    return new Refusal(
+                            firstFailed,
                             "is refused by the other cluster: " + e.getCause().getMessage());
                 }
                 failure = failure == null ? e : failure;

@@ -95,4 +95,36 @@ class KafkaBrokerTest {
                             "consumer.group.id", "leave it out", "is no regular expression");
         }
     }
+
+    /** This cluster refuses a whole batch without saying which of its records is at fault. */
+    @Test
+    void onlyTheRefusedRecordOfABatchIsRejected() throws Exception {
+        try (var other = ConnectorBroker.start(far);
+                var broker = ConnectorBroker.start(near, PLUGIN)) {
+            other.request(
+                    "POST",
+                    "/topics",
+                    """
+                    {"name": "keyed", "partitions": 1, "configs": {"cleanup.policy": "compact"}}
+                    """);
+            broker.topic("keyed", 1);
+            broker.produce("keyed", "a", "1");
+            broker.produce("keyed", "b", "2");
+            broker.produce("keyed", null, "3");
+            broker.produce("keyed", "c", "4");
+            broker.connector(
+                    "out",
+                    PLUGIN,
+                    "keyed",
+                    """
+                    {"bootstrap.servers": "%s", "errors.tolerance": "all", "producer.linger.ms": 1000}
+                    """
+                            .formatted(other.bootstrap()));
+            ConnectorBroker.await(
+                    () -> broker.status("out").path("written").asInt() > 0,
+                    () -> "nothing is written");
+            assertThat(broker.status("out").path("rejected").asInt()).isOne();
+            assertThat(read(other, "keyed", 3)).containsExactly("a=1", "b=2", "c=4");
+        }
+    }
 }

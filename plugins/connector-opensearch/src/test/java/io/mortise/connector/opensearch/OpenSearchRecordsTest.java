@@ -14,10 +14,12 @@ import io.mortise.connector.opensearch.sink.OpenSearchSink;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.SharedServer;
 import io.mortise.connector.testing.TlsCheck;
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.record.Header;
 import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SinkRun;
 
@@ -441,6 +443,72 @@ class OpenSearchRecordsTest {
             tls.verify(
                     new OpenSearchSink(),
                     address -> Map.of("connection.url", "https://" + address));
+        }
+    }
+
+    @Test
+    void anUpsertRejectsWhatTheClusterWouldRound() throws Exception {
+        Map<String, String> settings =
+                Map.of("document.id.strategy", "key", "write.method", "upsert");
+        assertThat(carry(0, settings, "a", "{\"n\":19.99}", "a", "{\"m\":[123456789012.345678]}"))
+                .singleElement()
+                .asString()
+                .startsWith("1: an upsert would round");
+        assertThat(sources(topic)).containsExactly("{\"n\":19.99}");
+    }
+
+    @Test
+    void anUpsertClearsAFieldThatTheSourceRemoved() throws Exception {
+        var settings =
+                Map.of(
+                        "connection.url",
+                        server.url(),
+                        "document.id.strategy",
+                        "key",
+                        "write.method",
+                        "upsert");
+        try (var harness = new SinkHarness(new OpenSearchSink(), topic, settings, topic);
+                SinkRun run = harness.task()) {
+            harness.append(0, 0, "x", "{\"a\":1,\"b\":2}".getBytes(UTF_8));
+            harness.append(
+                    new SinkRecord(
+                            topic,
+                            topic,
+                            0,
+                            1,
+                            0,
+                            "x".getBytes(UTF_8),
+                            "{\"a\":3}".getBytes(UTF_8),
+                            List.of(new Header(FieldTypes.HEADER, "b=removed".getBytes(UTF_8)))));
+            run.finish();
+        }
+        assertThat(sources(topic)).containsExactly("{\"a\":3,\"b\":null}");
+    }
+
+    @Test
+    void aReplayedUpsertDoesNotReplaceANewerOne(@TempDir Path data) throws Exception {
+        server.ask(
+                "PUT",
+                topic,
+                "{\"mappings\":{\"dynamic\":\"strict\",\"properties\":{\"s\":{\"type\":\"text\"}}}}");
+        try (var broker = ConnectorBroker.start(data, "connector-opensearch")) {
+            broker.topic(topic, 1);
+            broker.publish(topic + "/k", "{\"s\":\"old\",\"x\":1}");
+            broker.publish(topic + "/k", "{\"s\":\"new\"}");
+            broker.connector(
+                    "c",
+                    "connector-opensearch",
+                    topic,
+                    """
+                    {"connection.url": "%s", "document.id.strategy": "key", "write.method": "upsert",
+                     "errors.tolerance": "all", "errors.deadletterqueue.topic.name": "dead"}
+                    """
+                            .formatted(server.url()));
+            broker.read("dead", 1);
+            server.ask("PUT", topic + "/_mapping", "{\"dynamic\":true}");
+            broker.request("POST", "/connectors/c/replay", null);
+            assertThat(broker.read("dead", 2)).hasSize(2);
+            assertThat(sources(topic)).containsExactly("{\"s\":\"new\"}");
         }
     }
 }

@@ -8,6 +8,7 @@ import io.mortise.connector.opensearch.sink.OpenSearchSink;
 import io.mortise.connector.testing.SharedServer;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
+import io.mortise.spi.testing.connector.ValueSample;
 
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -55,5 +56,18 @@ class OpenSearchSinkTest extends SinkConnectorTck {
     @Override
     protected void back() throws Exception {
         server.gate().open();
+    }
+
+    @Override
+    protected SampleReader sampleReader() {
+        return number -> {
+            JsonNode source =
+                    server.ask("GET", topic() + "/_doc/" + topic() + "%230%23" + number, "")
+                            .path("_source");
+            JsonNode amount = source.path("amount");
+            return new ValueSample(
+                    source.path("text").textValue(),
+                    amount.isNull() ? null : amount.decimalValue());
+        };
     }
 }

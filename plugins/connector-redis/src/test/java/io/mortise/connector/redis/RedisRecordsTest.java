@@ -13,27 +13,35 @@ import io.mortise.connector.redis.source.RedisStreams;
 import io.mortise.connector.testing.AwkwardValues;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.TlsCheck;
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.record.Header;
 import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SinkRun;
 import io.mortise.spi.testing.connector.SourceHarness;
 import io.mortise.spi.testing.connector.SourceRun;
 
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import redis.clients.jedis.Protocol.Command;
 
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -335,6 +343,129 @@ class RedisRecordsTest {
     void tlsVerifiesTheCertificateAndTheHostName() throws Exception {
         try (var tls = new TlsCheck(URI.create(server.uri()).getPort())) {
             tls.verify(new RedisSink(), address -> Map.of("connection.uri", "rediss://" + address));
+        }
+    }
+
+    @Test
+    void numbersKeepTheirTextAndNoFieldIsLost() throws Exception {
+        assertThat(
+                        carry(
+                                Map.of("redis.type", "hash"),
+                                "x",
+                                "{\"a\":0.00000000,\"b\":[-0.0]}",
+                                "x",
+                                "{\"a\":1,\"a\":2}"))
+                .singleElement()
+                .asString()
+                .contains("Duplicate field 'a'");
+        assertThat(server.ask(Command.HMGET, topic + ":x", "a", "b"))
+                .isEqualTo(List.of("0.00000000", "[-0.0]"));
+    }
+
+    @Test
+    void aFieldThatTheSourceRemovedLeavesTheHash() throws Exception {
+        server.ask(Command.HSET, topic + ":x", "a", "1", "b", "2");
+        var settings = Map.of("connection.uri", server.uri(), "redis.type", "hash");
+        try (var harness = new SinkHarness(new RedisSink(), topic, settings, topic);
+                SinkRun run = harness.task()) {
+            harness.append(
+                    new SinkRecord(
+                            topic,
+                            topic,
+                            0,
+                            0,
+                            -1,
+                            "x".getBytes(UTF_8),
+                            "{\"a\":3}".getBytes(UTF_8),
+                            List.of(new Header(FieldTypes.HEADER, "b=removed".getBytes(UTF_8)))));
+            run.finish();
+        }
+        assertThat(server.ask(Command.HGETALL, topic + ":x")).isEqualTo(List.of("a", "3"));
+    }
+
+    @Test
+    void anOlderRecordDoesNotReplaceANewerOne(@TempDir Path data) throws Exception {
+        server.ask(Command.SET, topic + ":1", "another type");
+        try (var broker = ConnectorBroker.start(data, "connector-redis");
+                var producer =
+                        new KafkaProducer<>(
+                                Map.<String, Object>of("bootstrap.servers", broker.bootstrap()),
+                                new StringSerializer(),
+                                new StringSerializer())) {
+            broker.topic(topic, 2);
+            long start = System.currentTimeMillis() - 10_000;
+            producer.send(new ProducerRecord<>(topic, 1, start, "k", "{\"id\":1,\"s\":\"old\"}"))
+                    .get();
+            producer.send(new ProducerRecord<>(topic, 1, start, "k", "{\"id\":2,\"s\":\"old\"}"))
+                    .get();
+            producer.send(
+                            new ProducerRecord<>(
+                                    topic, 0, start + 1, "k", "{\"id\":2,\"s\":\"new\"}"))
+                    .get();
+            broker.connector(
+                    "hashes",
+                    "connector-redis",
+                    topic,
+                    """
+                    {"connection.uri": "%s", "redis.type": "hash", "redis.key": "${topic}:${value.id}",
+                     "tasks.max": 2, "errors.tolerance": "all", "errors.deadletterqueue.topic.name": "dead"}
+                    """
+                            .formatted(server.uri()));
+            awaitWritten(broker, 2);
+            assertThat(server.ask(Command.HGET, topic + ":2", "s")).isEqualTo("new");
+
+            server.ask(Command.DEL, topic + ":1");
+            broker.produce(topic, "k", "{\"id\":1,\"s\":\"new\"}");
+            awaitWritten(broker, 3);
+            broker.request("POST", "/connectors/hashes/replay", null);
+            assertThat(broker.read("dead", 2)).hasSize(2);
+            assertThat(server.ask(Command.HGET, topic + ":1", "s")).isEqualTo("new");
+        }
+    }
+
+    private static void awaitWritten(ConnectorBroker broker, int count) {
+        ConnectorBroker.await(
+                () -> broker.status("hashes").path("written").asInt() == count,
+                () -> "written is not " + count);
+    }
+
+    @Test
+    void aTrialRunShowsTheCommands(@TempDir Path data) throws Exception {
+        try (var broker = ConnectorBroker.start(data, "connector-redis")) {
+            broker.topic(topic, 1);
+            broker.publish(topic + "/x", "{\"a\": \"1\\n\", \"b\": null}");
+            broker.publish(topic + "/x", "21.5");
+            var trial =
+                    broker.request(
+                            "POST",
+                            "/connectors/try",
+                            """
+                            {"name": "c", "plugin": "connector-redis", "topics": ["%s"],
+                             "settings": {"connection.uri": "%s", "redis.type": "hash", "redis.key": "tried"}}
+                            """
+                                    .formatted(topic, server.uri()));
+            assertThat(trial.findValuesAsText("action")).containsExactly("write", "reject");
+            assertThat(trial.at("/records/0/content").asText())
+                    .isEqualTo("HDEL \"tried\" \"b\"\nHSET \"tried\" \"a\" \"1\\x0a\"");
+            assertThat(server.ask(Command.EXISTS, "tried")).isEqualTo(0L);
+        }
+    }
+
+    @Test
+    void theConsumerOfAGroupIsNamedAfterItsBroker(@TempDir Path data) throws Exception {
+        server.ask(Command.XADD, topic, "*", "a", "1");
+        try (var broker = ConnectorBroker.start(data, "connector-redis")) {
+            broker.connector(
+                    "in",
+                    "connector-redis",
+                    "",
+                    """
+                    {"type": "streams", "connection.uri": "%s", "redis.streams": "%s", "redis.group": "g"}
+                    """
+                            .formatted(server.uri(), topic));
+            broker.read(topic, 1);
+            assertThat(server.ask(Command.XINFO, "CONSUMERS", topic, "g").toString())
+                    .containsPattern("mortise-in@[0-9a-f]{16}");
         }
     }
 }

@@ -5,12 +5,14 @@ package io.mortise.connector.redis;
 import io.mortise.connector.redis.sink.RedisSink;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
+import io.mortise.spi.testing.connector.ValueSample;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
 import redis.clients.jedis.Protocol.Command;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -66,5 +68,18 @@ class RedisSinkTest extends SinkConnectorTck {
     @Override
     protected void back() throws Exception {
         server.restart();
+    }
+
+    @Override
+    protected SampleReader sampleReader() {
+        return number -> {
+            List<?> entries = (List<?>) server.ask(Command.XRANGE, "kit:" + number, "-", "+");
+            List<?> fields = (List<?>) ((List<?>) entries.getFirst()).get(1);
+            String text = fields.get(fields.indexOf("text") + 1).toString();
+            String amount = fields.getLast().toString();
+            return new ValueSample(
+                    text.equals("null") ? null : text,
+                    amount.equals("null") ? null : new BigDecimal(amount));
+        };
     }
 }

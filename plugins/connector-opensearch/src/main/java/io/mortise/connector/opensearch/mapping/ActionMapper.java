@@ -16,8 +16,12 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.record.Header;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -98,6 +102,13 @@ public final class ActionMapper {
         return key.length > 0
                 && key.length <= MOST_ID_BYTES
                 && Arrays.equals(key, new String(key, UTF_8).getBytes(UTF_8));
+    }
+
+    /** Returns the index and the id of the document that a record would replace, or null. */
+    public @Nullable List<String> documentOf(SinkRecord source) {
+        return byKey && source.key() != null && isId(source.key())
+                ? List.of(index.of(source), id(source))
+                : null;
     }
 
     /** Shows the lines that a bulk request would have for a record. */
@@ -196,7 +207,13 @@ public final class ActionMapper {
             boolean timed = !method.equals(SinkSettings.DATA_STREAM);
             while (in.nextToken() == JsonToken.FIELD_NAME) {
                 timed |= in.currentName().equals(TIME);
-                out.copyCurrentStructureExact(in);
+                out.copyCurrentEvent(in);
+                copyValue(in, out, update);
+            }
+            if (update) {
+                for (String name : types.read(source.headers()).removed()) {
+                    out.writeNullField(name);
+                }
             }
             if (!timed) {
                 out.writeStringField(
@@ -211,6 +228,44 @@ public final class ActionMapper {
             }
         }
         lines.write('\n');
+    }
+
+    /** Copies the value of the current top-level field. Numbers keep their text. */
+    private static void copyValue(JsonParser in, JsonGenerator out, boolean update)
+            throws IOException {
+        int depth = 0;
+        do {
+            JsonToken token = in.nextToken();
+            if (token == JsonToken.VALUE_NUMBER_FLOAT && update) {
+                requireDouble(in.getText());
+            }
+            if (token.isNumeric()) {
+                out.writeNumber(in.getText());
+            } else {
+                out.copyCurrentEvent(in);
+            }
+            if (token.isStructStart() || token.isStructEnd()) {
+                depth += token.isStructStart() ? 1 : -1;
+            }
+        } while (depth > 0);
+    }
+
+    /** The cluster parses an update, and stores each of its fractions as the nearest double. */
+    private static void requireDouble(String number) throws IOException {
+        var exact = new BigDecimal(number);
+        double nearest = exact.doubleValue();
+        if (!Double.isFinite(nearest)
+                || (BigDecimal.valueOf(nearest).compareTo(exact) != 0
+                        && new BigDecimal(nearest, new MathContext(exact.precision()))
+                                        .compareTo(exact)
+                                != 0)) {
+            throw new IOException(
+                    "an upsert would round "
+                            + number
+                            + "; cast the field to a string, or set "
+                            + SinkSettings.METHOD
+                            + "=insert");
+        }
     }
 
     private static JsonGenerator generator(ByteArrayOutputStream lines) throws IOException {

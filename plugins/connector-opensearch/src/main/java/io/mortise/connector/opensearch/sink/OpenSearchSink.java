@@ -76,4 +76,9 @@ public final class OpenSearchSink implements SinkConnector {
         var mapper = new ActionMapper(context.settings(), context::qualifiedTopic);
         return records.stream().map(mapper::preview).toList();
     }
+
+    @Override
+    public boolean replacesRows(Settings settings) {
+        return SinkSettings.byKey(settings);
+    }
 }

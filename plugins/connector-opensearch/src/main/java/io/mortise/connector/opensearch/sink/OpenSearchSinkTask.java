@@ -161,6 +161,11 @@ final class OpenSearchSinkTask implements SinkTask {
     }
 
     @Override
+    public @Nullable Object rowKey(SinkRecord record) {
+        return mapper.documentOf(record);
+    }
+
+    @Override
     public void stop() {
         if (cluster != null) {
             cluster.close();

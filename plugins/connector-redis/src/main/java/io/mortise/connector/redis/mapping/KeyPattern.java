@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** The name of a key, in which {@code ${topic}}, {@code ${key}} and {@code ${value.a.b}} stand. */
 final class KeyPattern {
@@ -43,6 +44,12 @@ final class KeyPattern {
             end = reference.end();
         }
         parts.add(text.substring(end));
+    }
+
+    /** Returns true if the name depends on the key of the record. */
+    boolean usesRecordKey() {
+        return IntStream.range(0, parts.size())
+                .anyMatch(i -> i % 2 == 1 && parts.get(i).equals("key"));
     }
 
     byte[] of(SinkRecord source, @Nullable Value value) throws UnfitRecordException {

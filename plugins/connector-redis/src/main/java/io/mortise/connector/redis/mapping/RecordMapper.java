@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import redis.clients.jedis.Protocol.Command;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,6 +47,16 @@ public final class RecordMapper {
         return type.equals(SinkSettings.HASH) || type.equals(SinkSettings.STRING);
     }
 
+    /** Returns the key that a record would be written to, or null if it has none. */
+    public @Nullable ByteBuffer keyOf(SinkRecord source) {
+        try {
+            return ByteBuffer.wrap(
+                    pattern.of(source, source.value() == null ? null : new Value(source.value())));
+        } catch (UnfitRecordException e) {
+            return null;
+        }
+    }
+
     /** Never fails: what cannot be written says why. */
     public Write map(SinkRecord source) {
         try {
@@ -56,7 +67,8 @@ public final class RecordMapper {
                 steps.add(deletion(key));
                 return new Write(source, null, steps, null);
             }
-            List<String> unchanged = types.read(source.headers()).unchanged();
+            FieldTypes declared = types.read(source.headers());
+            List<String> unchanged = declared.unchanged();
             if (type.equals(SinkSettings.STRING) && !unchanged.isEmpty()) {
                 throw new UnfitRecordException(
                         "the update does not contain the unchanged values of "
@@ -64,7 +76,7 @@ public final class RecordMapper {
                                 + "; write hashes, or set REPLICA IDENTITY FULL on the source"
                                 + " table");
             }
-            add(key, value, steps);
+            add(key, value, declared.removed(), steps);
             if (expire > 0 && !type.equals(SinkSettings.CHANNEL)) {
                 steps.add(new Step(Command.EXPIRE, key, bytes(expire)));
             }
@@ -81,9 +93,10 @@ public final class RecordMapper {
         throw new UnfitRecordException("it has no value, which a " + type + " does not take");
     }
 
-    private void add(byte[] key, Value value, List<Step> steps) throws UnfitRecordException {
+    private void add(byte[] key, Value value, List<String> removed, List<Step> steps)
+            throws UnfitRecordException {
         switch (type) {
-            case SinkSettings.HASH -> hash(key, value.json(), steps);
+            case SinkSettings.HASH -> hash(key, value.json(), removed, steps);
             case SinkSettings.STRING -> steps.add(new Step(Command.SET, key, value.bytes()));
             case SinkSettings.LIST -> steps.add(new Step(Command.RPUSH, key, value.bytes()));
             case SinkSettings.SET -> steps.add(new Step(Command.SADD, key, value.bytes()));
@@ -122,14 +135,19 @@ public final class RecordMapper {
         }
     }
 
-    /** Fields that the record does not have stay; those that are null go. */
-    private static void hash(byte[] key, JsonNode object, List<Step> steps)
+    /**
+     * Deletes the fields that are null or that the source has removed. Other absent fields stay.
+     */
+    private static void hash(byte[] key, JsonNode object, List<String> removed, List<Step> steps)
             throws UnfitRecordException {
         if (!object.isObject()) {
             throw new UnfitRecordException("its value is not a JSON object");
         }
         List<byte[]> set = new ArrayList<>(List.of(key));
         List<byte[]> gone = new ArrayList<>(List.of(key));
+        for (String name : removed) {
+            gone.add(Value.encode(name));
+        }
         for (var field : object.properties()) {
             if (field.getValue().isNull()) {
                 gone.add(Value.encode(field.getKey()));

@@ -87,4 +87,14 @@ public final class SinkSettings {
     public static boolean writesHashes(Settings settings) {
         return settings.text(TYPE).equals(HASH);
     }
+
+    /** Returns true if a record replaces what an earlier one wrote to the same Redis key. */
+    public static boolean replacesValues(Settings settings) {
+        return writesHashes(settings) || settings.text(TYPE).equals(STRING);
+    }
+
+    /** Returns true if records with different record keys never share a Redis key. */
+    public static boolean usesRecordKey(Settings settings) {
+        return key(settings).usesRecordKey();
+    }
 }

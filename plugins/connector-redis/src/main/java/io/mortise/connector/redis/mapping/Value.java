@@ -5,10 +5,7 @@ package io.mortise.connector.redis.mapping;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +13,6 @@ import java.io.IOException;
 
 /** A record's value, read as JSON when somebody asks for what is in it. */
 final class Value {
-    /** Numbers keep their digits. */
-    private static final JsonMapper JSON =
-            JsonMapper.builder()
-                    .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-                    .build();
-
     private final byte[] bytes;
     private @Nullable JsonNode read;
 
@@ -38,10 +27,10 @@ final class Value {
     JsonNode json() throws UnfitRecordException {
         if (read == null) {
             try {
-                read = JSON.readTree(bytes);
+                read = VerbatimJson.read(bytes);
             } catch (JsonProcessingException e) {
                 throw new UnfitRecordException("not JSON: " + e.getOriginalMessage());
-            } catch (IOException | NumberFormatException e) {
+            } catch (IOException e) {
                 throw new UnfitRecordException("not JSON: " + e.getMessage());
             }
         }
@@ -50,7 +39,7 @@ final class Value {
 
     /** Text as it is, everything else as JSON. */
     static byte[] bytes(JsonNode value) throws UnfitRecordException {
-        return encode(value.isTextual() ? value.textValue() : value.toString());
+        return encode(VerbatimJson.text(value));
     }
 
     /** Encodes text as UTF-8 without replacing any character. */

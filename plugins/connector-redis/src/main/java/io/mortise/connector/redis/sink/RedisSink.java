@@ -3,12 +3,15 @@
 package io.mortise.connector.redis.sink;
 
 import io.mortise.connector.redis.client.RedisClient;
+import io.mortise.connector.redis.mapping.RecordMapper;
 import io.mortise.connector.redis.mapping.SinkSettings;
 import io.mortise.spi.connector.Guarantee;
+import io.mortise.spi.connector.RecordPreview;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
 
@@ -66,5 +69,21 @@ public final class RedisSink implements SinkConnector {
         return SinkSettings.writesHashes(settings)
                 ? RetainedClear.TOMBSTONE
                 : RetainedClear.DELIVER;
+    }
+
+    @Override
+    public boolean replacesRows(Settings settings) {
+        return SinkSettings.replacesValues(settings);
+    }
+
+    @Override
+    public boolean needsWholeTopics(Settings settings) {
+        return replacesRows(settings) && !SinkSettings.usesRecordKey(settings);
+    }
+
+    @Override
+    public List<RecordPreview> preview(TaskContext context, List<SinkRecord> records) {
+        var mapper = new RecordMapper(context.settings());
+        return records.stream().map(record -> mapper.map(record).preview()).toList();
     }
 }

@@ -113,6 +113,11 @@ final class RedisSinkTask implements SinkTask {
         return null;
     }
 
+    @Override
+    public @Nullable Object rowKey(SinkRecord record) {
+        return mapper.keyOf(record);
+    }
+
     private EvictionGuard guard() {
         return Objects.requireNonNull(guard, "the task is not started");
     }

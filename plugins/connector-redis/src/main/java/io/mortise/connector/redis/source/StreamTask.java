@@ -136,7 +136,7 @@ final class StreamTask implements SourceTask {
     private @Nullable Object read(RedisClient open) throws RetriableException {
         List<byte[]> arguments = new ArrayList<>();
         if (!group.isEmpty()) {
-            String consumer = "mortise-" + context.connector();
+            String consumer = "mortise-" + context.qualifiedName();
             arguments.addAll(List.of(bytes("GROUP"), bytes(group), bytes(consumer)));
         }
         arguments.addAll(List.of(bytes("COUNT"), bytes(count)));

@@ -12,6 +12,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.UnsupportedHeaders;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ final class AmqpSource implements SourceConnector {
                         .between(1, 65_535)
                         .orElse("500")
                         .in(GROUP));
+        settings.add(UnsupportedHeaders.SETTING);
         return settings;
     }
 

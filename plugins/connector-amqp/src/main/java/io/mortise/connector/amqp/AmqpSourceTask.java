@@ -16,12 +16,14 @@ import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.connector.UnsupportedHeaders;
 import io.mortise.spi.record.Header;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +36,21 @@ final class AmqpSourceTask implements SourceTask {
     private final boolean streams;
     private final Map<String, String> topicByQueue = new LinkedHashMap<>();
     private StreamOffsets offsets = new StreamOffsets();
-    private List<Received> polled = List.of();
+
+    /** The delivery of each record of the last poll. */
+    private final List<Received> polled = new ArrayList<>();
+
+    private final List<Skipped> skipped = new ArrayList<>();
+
+    /** The positions after skipped messages that no record has followed, by stream. */
+    private final Map<String, SourcePosition> skippedPositions = new HashMap<>();
+
+    /** The last delivery of the last poll if it was skipped. The next poll acknowledges it. */
+    private @Nullable Received skippedLast;
+
+    /** Thrown once the records before the rejected message are committed. */
+    private @Nullable RefusedException failure;
+
     private @Nullable RabbitConnection connection;
     private @Nullable ConsumerChannel channel;
 
@@ -72,18 +88,77 @@ final class AmqpSourceTask implements SourceTask {
 
     @Override
     public List<SourceRecord> poll() throws Exception {
-        polled = channel().take();
-        List<SourceRecord> records = new ArrayList<>(polled.size());
-        for (Received each : polled) {
-            records.add(record(each.queue(), each.delivery()));
+        if (failure != null) {
+            throw failure;
+        }
+        if (skippedLast != null) {
+            acknowledgeUpTo(skippedLast);
+            skippedLast = null;
+        }
+        polled.clear();
+        skipped.clear();
+        List<SourceRecord> records = new ArrayList<>();
+        for (Received each : channel().take()) {
+            List<Header> headers = PropertyMapping.headers(each.delivery().getProperties());
+            String fault = check(each.delivery(), headers);
+            SourceRecord record = record(each.queue(), each.delivery(), headers);
+            if (fault == null) {
+                records.add(record);
+                polled.add(each);
+                skippedPositions.remove(each.queue());
+                skippedLast = null;
+            } else if (settings.text("errors.tolerance").equals("all")) {
+                skip(each, record, fault);
+            } else {
+                failure =
+                        new RefusedException(
+                                Reason.INVALID_REQUEST,
+                                "a message of queue " + each.queue() + ": " + fault);
+                break;
+            }
         }
         return records;
     }
 
-    private SourceRecord record(String queue, Delivery delivery) throws RetriableException {
+    /**
+     * Removes the headers that may be dropped. Returns the reason to reject the message, or null.
+     */
+    private @Nullable String check(Delivery delivery, List<Header> headers) {
+        try {
+            PropertyMapping.removeDamaged(
+                    headers, delivery.getProperties(), UnsupportedHeaders.of(settings));
+        } catch (IllegalArgumentException e) {
+            return e.getMessage();
+        }
+        return PropertyMapping.isReplaced(delivery.getEnvelope().getRoutingKey())
+                ? "its routing key is not UTF-8"
+                : null;
+    }
+
+    private void skip(Received received, SourceRecord record, String why) {
+        skipped.add(new Skipped(record, false, why));
+        skippedLast = received;
+        if (record.position() != null) {
+            skippedPositions.put(received.queue(), record.position());
+        }
+    }
+
+    @Override
+    public List<Skipped> skipped() {
+        return List.copyOf(skipped);
+    }
+
+    @Override
+    public List<SourcePosition> positions() {
+        List<SourcePosition> moved = List.copyOf(skippedPositions.values());
+        skippedPositions.clear();
+        return moved;
+    }
+
+    private SourceRecord record(String queue, Delivery delivery, List<Header> headers)
+            throws RetriableException {
         String exchange = delivery.getEnvelope().getExchange();
         String routingKey = delivery.getEnvelope().getRoutingKey();
-        List<Header> headers = PropertyMapping.headers(delivery.getProperties());
         headers.add(new Header(PropertyMapping.EXCHANGE, exchange.getBytes(UTF_8)));
         headers.add(new Header(PropertyMapping.ROUTING_KEY, routingKey.getBytes(UTF_8)));
         return new SourceRecord(
@@ -113,11 +188,14 @@ final class AmqpSourceTask implements SourceTask {
     /** These may be only the first of those that were polled: the others stay in their queues. */
     @Override
     public void committed(List<SourceRecord> records) throws Exception {
-        if (records.isEmpty()) {
-            return;
+        if (!records.isEmpty()) {
+            acknowledgeUpTo(polled.get(records.size() - 1));
         }
+    }
+
+    private void acknowledgeUpTo(Received last) throws Exception {
         try {
-            channel().acknowledgeUpTo(polled.get(records.size() - 1));
+            channel().acknowledgeUpTo(last);
         } catch (IOException | ShutdownSignalException e) {
             throw Failures.explain(e);
         }
@@ -125,7 +203,11 @@ final class AmqpSourceTask implements SourceTask {
 
     @Override
     public void stop() {
-        polled = List.of();
+        polled.clear();
+        skipped.clear();
+        skippedPositions.clear();
+        skippedLast = null;
+        failure = null;
         channel = null;
         if (connection != null) {
             connection.close();

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.amqp;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.rabbitmq.client.AMQP.BasicProperties;
 
 import io.mortise.spi.connector.NullHeaders;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,6 +49,17 @@ final class PropertyMapping {
 
     /** RabbitMQ routes by these headers, and closes the channel if they are text. */
     private static final Set<String> ROUTING_HEADERS = Set.of("CC", "BCC");
+
+    private static final Set<String> TEXT_PROPERTIES =
+            Set.of(
+                    HeaderNames.CONTENT_TYPE,
+                    HeaderNames.REPLY_TO,
+                    HeaderNames.CORRELATION_ID,
+                    CONTENT_ENCODING,
+                    MESSAGE_ID,
+                    TYPE,
+                    APP_ID,
+                    USER_ID);
 
     private static final int PERSISTENT = 2;
     private static final long MAX_PRIORITY = 255;
@@ -81,6 +95,36 @@ final class PropertyMapping {
                                                             : FieldValues.bytes(value))));
         }
         return headers;
+    }
+
+    /**
+     * Removes the headers that the client library has damaged. It decodes names and properties as
+     * UTF-8, replacing invalid bytes, and lets a timestamp overflow when it converts it to
+     * milliseconds.
+     *
+     * @throws IllegalArgumentException if the message must be rejected because of such a header
+     */
+    static void removeDamaged(
+            List<Header> headers, BasicProperties properties, UnsupportedHeaders unsupported) {
+        Date time = properties.getTimestamp();
+        if (time != null && time.getTime() % 1_000 != 0) {
+            unsupported.handle(TIMESTAMP, "is too large for a time in seconds");
+            headers.removeIf(it -> it.name().equals(TIMESTAMP));
+        }
+        for (Iterator<Header> all = headers.iterator(); all.hasNext(); ) {
+            Header header = all.next();
+            if (isReplaced(header.name())
+                    || (TEXT_PROPERTIES.contains(header.name())
+                            && isReplaced(new String(header.value(), UTF_8)))) {
+                unsupported.handle(header.name(), "is not UTF-8");
+                all.remove();
+            }
+        }
+    }
+
+    /** Returns true if a text has the character that replaces invalid bytes. */
+    static boolean isReplaced(String text) {
+        return text.indexOf('\ufffd') >= 0;
     }
 
     private static void add(List<Header> headers, String name, @Nullable Object value) {

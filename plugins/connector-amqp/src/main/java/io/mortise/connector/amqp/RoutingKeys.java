@@ -9,6 +9,7 @@ import io.mortise.spi.record.Header;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,18 +46,34 @@ final class RoutingKeys {
         byte[] key = record.key();
         return switch (placeholder.group(1)) {
             case "topic" -> record.origin();
-            case "key" -> key == null ? "" : words(text(key, "key"));
-            case "address" -> words(address(record.origin(), key));
+            case "key" -> key == null ? "" : keyWords(record, key);
+            case "address" -> address(record, key);
             default -> header(record, placeholder.group(2));
         };
     }
 
     /** The topic {@code mqtt} has whole addresses as keys. */
-    private static String address(String topic, byte @Nullable [] key) {
+    private static String address(SinkRecord record, byte @Nullable [] key) {
+        String topic = words(record.origin());
         if (key == null) {
             return topic;
         }
-        return (topic.equals("mqtt") ? "" : topic + "/") + text(key, "key");
+        return (topic.equals("mqtt") ? "" : topic + ".") + keyWords(record, key);
+    }
+
+    /**
+     * Restores the original routing key if the key was made of it, because the escaping is lossy.
+     */
+    private static String keyWords(SinkRecord record, byte[] key) {
+        for (Header header : record.headers()) {
+            if (header.name().equals(PropertyMapping.ROUTING_KEY)) {
+                String original = Texts.decode(header.value());
+                if (original != null && Arrays.equals(recordKey(original), key)) {
+                    return original;
+                }
+            }
+        }
+        return words(text(key, "key"));
     }
 
     private static String header(SinkRecord record, String name) {

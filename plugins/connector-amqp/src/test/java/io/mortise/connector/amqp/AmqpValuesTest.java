@@ -2,9 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.amqp;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.rabbitmq.client.AMQP.BasicProperties;
+
 import io.mortise.connector.testing.AwkwardValues;
+import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.testing.connector.SinkHarness;
@@ -12,7 +18,9 @@ import io.mortise.spi.testing.connector.SourceHarness;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -53,5 +61,62 @@ class AmqpValuesTest {
                 RABBIT.settings("queue", RABBIT.queue(Map.of())),
                 new Header("twice", new byte[] {65}),
                 new Header("twice", new byte[] {66}));
+    }
+
+    /**
+     * The client library decodes each invalid byte as U+FFFD, so that character stands in for one.
+     */
+    @Test
+    void aPropertyThatIsNotUtf8IsRejectedOrDropped(@TempDir Path data) throws Exception {
+        String queue = RABBIT.queue(Map.of());
+        RABBIT.run(
+                it -> {
+                    for (String id : List.of("a", "\ufffd", "b", "\ufffd")) {
+                        it.basicPublish(
+                                "",
+                                queue,
+                                new BasicProperties.Builder().correlationId(id).build(),
+                                id.getBytes(UTF_8));
+                    }
+                });
+        try (var source =
+                        new SourceHarness(
+                                new AmqpSource(), "strict", RABBIT.settings("queues", queue));
+                var run = source.task()) {
+            assertThatThrownBy(() -> run.bring(_ -> false))
+                    .hasMessageContaining("'correlation-id' is not UTF-8");
+            assertThat(source.records()).hasSize(1);
+        }
+        try (var broker = ConnectorBroker.start(data, "connector-amqp")) {
+            broker.connector(
+                    "in",
+                    "connector-amqp",
+                    "",
+                    """
+                    {"type": "source", "connection.uri": "%s", "queues": "%s", "errors.tolerance": "all"}
+                    """
+                            .formatted(RABBIT.server().uri(), queue));
+            assertThat(broker.read(queue, 1).getFirst().value()).isEqualTo("b");
+            ConnectorBroker.await(
+                    () -> broker.status("in").path("rejected").asInt() == 2, () -> "not rejected");
+        }
+        RABBIT.run(
+                it ->
+                        it.basicPublish(
+                                "",
+                                queue,
+                                new BasicProperties.Builder().messageId("\ufffd").build(),
+                                new byte[0]));
+        try (var source =
+                        new SourceHarness(
+                                new AmqpSource(),
+                                "drop",
+                                RABBIT.settings("queues", queue, "headers.unsupported", "drop"));
+                var run = source.task()) {
+            run.bring(records -> records.stream().anyMatch(it -> it.value().length == 0));
+            assertThat(source.records().getLast().headers())
+                    .extracting(Header::name)
+                    .doesNotContain("amqp.message-id");
+        }
     }
 }

@@ -13,6 +13,7 @@ import com.rabbitmq.client.Address;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.connector.UnsupportedHeaders;
 import io.mortise.spi.record.Header;
 
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.math.BigInteger;
 import java.time.Instant;
 import java.util.Date;
 import java.util.HashMap;
@@ -103,5 +105,36 @@ class MappingTest {
         SinkRecord record = record(List.of(new Header("h", new byte[5_000])));
         assertThatThrownBy(() -> new Publication(record, new Destination("", "q"), 4_096))
                 .hasMessageContaining("frame_max");
+    }
+
+    @Test
+    void aRoutingKeyReturnsAsItCameUnlessTheKeyHasChanged() {
+        String original = "a/b+c#.d%2F";
+        var headers = List.of(new Header("amqp.routing-key", original.getBytes(UTF_8)));
+        var same =
+                new SinkRecord("t", "t", 0, 0, -1, RoutingKeys.recordKey(original), null, headers);
+        assertThat(RoutingKeys.of("${key} ${address}", same))
+                .isEqualTo(original + " t." + original);
+        assertThat(RoutingKeys.of("${key}", record(headers))).isEqualTo("a.1%2E5%25");
+    }
+
+    @Test
+    void aTimestampInNanosecondsIsNotPassedOnAsAnotherTime() {
+        // The client multiplies the seconds of the wire by 1000.
+        long overflowed =
+                BigInteger.valueOf(1_766_000_000_000_000_000L)
+                        .multiply(BigInteger.valueOf(1_000))
+                        .longValue();
+        var properties =
+                new BasicProperties.Builder()
+                        .timestamp(Date.from(Instant.ofEpochMilli(overflowed)))
+                        .build();
+        assertThatThrownBy(
+                        () ->
+                                PropertyMapping.removeDamaged(
+                                        PropertyMapping.headers(properties),
+                                        properties,
+                                        UnsupportedHeaders.REJECT))
+                .hasMessageContaining("amqp.timestamp");
     }
 }

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /** What every source does, by requests that are sent until they are taken. */
 class IngestKitTest extends SourceConnectorTck {
@@ -108,6 +109,39 @@ class IngestKitTest extends SourceConnectorTck {
             for (Socket socket : sockets) {
                 socket.close();
             }
+        }
+    }
+
+    @Override
+    protected SampleWriter sampleWriter() {
+        return (number, sample) -> sender.send(new String(sample.toJson(number), UTF_8));
+    }
+
+    @Test
+    void aStalledUploadIsClosed() throws Exception {
+        Map<String, String> settings = new HashMap<>(settings());
+        settings.put("timeout.ms", "100");
+        try (var source = new SourceHarness(connector(), "stalled", settings);
+                var run = source.task()) {
+            run.start();
+            try (var socket = new Socket("127.0.0.1", sender.port())) {
+                socket.setSoTimeout(60_000);
+                socket.getOutputStream()
+                        .write("POST / HTTP/1.0\r\nContent-Length: 9\r\n\r\n1".getBytes(UTF_8));
+                assertThat(socket.getInputStream().read()).isEqualTo(-1);
+            }
+            assertThat(run.poll()).isEmpty();
+        }
+    }
+
+    @Test
+    void aBodyWithMoreLinesThanTheQueueHoldsArrivesInOrder() throws Exception {
+        List<Long> numbers = LongStream.range(0, 25_000).boxed().toList();
+        try (var source = new SourceHarness(connector(), "lines", settings());
+                var run = source.task()) {
+            give(numbers);
+            run.bring(records -> records.size() >= numbers.size());
+            assertThat(source.records().stream().map(this::number).toList()).isEqualTo(numbers);
         }
     }
 }

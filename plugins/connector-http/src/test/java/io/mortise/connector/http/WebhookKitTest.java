@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.connector.http.sink.HttpSink;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
+import io.mortise.spi.testing.connector.ValueSample;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,5 +64,16 @@ class WebhookKitTest extends SinkConnectorTck {
     @Override
     protected void back() {
         receiver.status = 0;
+    }
+
+    @Override
+    protected SampleReader sampleReader() {
+        return number ->
+                receiver.taken.stream()
+                        .flatMap(request -> request.body().lines())
+                        .filter(line -> line.startsWith("{\"id\":" + number + ","))
+                        .map(line -> ValueSample.fromJson(line.getBytes(UTF_8)))
+                        .findFirst()
+                        .orElseThrow();
     }
 }

@@ -55,6 +55,10 @@ public final class HttpSource implements SourceConnector {
                 Setting.integer("max.body.bytes", "largest body of a request")
                         .between(1, HttpSourceTask.MOST_WAITING_BYTES)
                         .orElse("1000000")
+                        .in(LISTENER),
+                Setting.integer("timeout.ms", "how long a body may take to arrive")
+                        .between(1, 86_400_000)
+                        .orElse("120000")
                         .in(LISTENER));
     }
 

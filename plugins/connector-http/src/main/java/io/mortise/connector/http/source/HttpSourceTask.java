@@ -29,9 +29,13 @@ final class HttpSourceTask implements SourceTask {
     private static final int MOST_AT_ONCE = 5_000;
     private static final long WAIT_MILLIS = 100;
 
+    /** The time for answering committed requests, whose senders would otherwise repeat them. */
+    private static final int STOP_SECONDS = 1;
+
     private final TaskContext context;
     private final Semaphore room = new Semaphore(MOST_WAITING_BYTES);
-    private final LinkedBlockingQueue<Posted.Part> waiting = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<Posted.Part> waiting =
+            new LinkedBlockingQueue<>(2 * MOST_AT_ONCE);
 
     /** Handed over and not committed yet. */
     private final Deque<Posted.Part> handedOver = new ArrayDeque<>();
@@ -48,7 +52,7 @@ final class HttpSourceTask implements SourceTask {
             return;
         }
         var address = HttpSource.address(context.settings());
-        var requests = new Requests(context.settings(), room, waiting);
+        var requests = new Requests(context, room, waiting);
         try {
             HttpServer open = HttpServer.create(address, 0);
             open.setExecutor(context.plugin().scheduler()::execute);
@@ -90,7 +94,7 @@ final class HttpSourceTask implements SourceTask {
             handedOver.clear();
             waiting.forEach(Posted.Part::lost);
             waiting.clear();
-            open.stop(0);
+            open.stop(STOP_SECONDS);
         }
     }
 

@@ -9,11 +9,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** One request, whose records come to the topic in one or several commits. Any thread. */
 final class Posted {
-    private final AtomicInteger missing;
+    /** The records that are not committed, plus one until the last record is added. */
+    private final AtomicInteger missing = new AtomicInteger(1);
+
     private final CompletableFuture<Boolean> answer = new CompletableFuture<>();
 
-    Posted(int records) {
-        missing = new AtomicInteger(records);
+    /** Adds a record to the request. */
+    Part add(SourceRecord record) {
+        missing.incrementAndGet();
+        return new Part(this, record);
+    }
+
+    /** Called once, after the last record is added. */
+    void end() {
+        countDown();
+    }
+
+    private void countDown() {
+        if (missing.decrementAndGet() == 0) {
+            answer.complete(true);
+        }
     }
 
     /** Completes with whether all records are durable. */
@@ -24,9 +39,7 @@ final class Posted {
     /** A record of the request. */
     record Part(Posted request, SourceRecord record) {
         void committed() {
-            if (request.missing.decrementAndGet() == 0) {
-                request.answer.complete(true);
-            }
+            request.countDown();
         }
 
         void lost() {

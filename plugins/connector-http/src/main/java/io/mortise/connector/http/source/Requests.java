@@ -10,36 +10,42 @@ import com.sun.net.httpserver.HttpExchange;
 
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.runtime.Scheduler;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.security.MessageDigest;
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /** Reads requests, has their records written, and answers. Any thread; blocks. */
 final class Requests {
     private static final long PATIENCE_SECONDS = 30;
     private static final int NO_BODY = -1;
+    private static final Pattern LINE_END = Pattern.compile("\r?\n");
 
     private final Settings settings;
     private final Semaphore room;
-    private final Queue<Posted.Part> waiting;
+    private final BlockingQueue<Posted.Part> waiting;
+    private final Scheduler scheduler;
     private final int mostBytes;
 
     /**
      * @param room for bytes of bodies
      * @param waiting gets what is to be written
      */
-    Requests(Settings settings, Semaphore room, Queue<Posted.Part> waiting) {
-        this.settings = settings;
+    Requests(TaskContext context, Semaphore room, BlockingQueue<Posted.Part> waiting) {
+        this.settings = context.settings();
+        this.scheduler = context.plugin().scheduler();
         this.room = room;
         this.waiting = waiting;
         this.mostBytes = (int) settings.integer("max.body.bytes");
@@ -95,7 +101,7 @@ final class Requests {
     }
 
     private void take(HttpExchange exchange) throws IOException {
-        byte[] body = exchange.getRequestBody().readNBytes(mostBytes + 1);
+        byte[] body = read(exchange);
         if (body.length > mostBytes) {
             answer(exchange, 413, "a body has at most " + mostBytes + " bytes");
             return;
@@ -107,31 +113,56 @@ final class Requests {
             answer(exchange, 415, "a compressed body cannot be split into lines");
             return;
         }
-        List<byte[]> values = values(exchange.getRequestHeaders(), body);
-        var posted = new Posted(values.size());
-        byte[] key = key(exchange.getRequestHeaders());
-        for (byte[] value : values) {
-            waiting.add(
-                    new Posted.Part(
-                            posted,
-                            new SourceRecord(
-                                    settings.text("topic"), -1, -1, key, value, List.of(), null)));
-        }
-        if (values.isEmpty() || durable(posted)) {
+        if (store(exchange.getRequestHeaders(), body)) {
             exchange.sendResponseHeaders(204, NO_BODY);
         } else {
             busy(exchange);
         }
     }
 
-    private static boolean durable(Posted posted) {
+    /**
+     * Reads the body. An interrupt closes a stalled connection, which would keep its room for ever.
+     */
+    private byte[] read(HttpExchange exchange) throws IOException {
+        long nanos = TimeUnit.MILLISECONDS.toNanos(settings.integer("timeout.ms"));
+        try (var _ = scheduler.schedule(Thread.currentThread()::interrupt, nanos)) {
+            return exchange.getRequestBody().readNBytes(mostBytes + 1);
+        }
+    }
+
+    /** Queues the records of a body, and returns true once all of them are durable. */
+    private boolean store(Headers headers, byte[] body) {
+        var posted = new Posted();
+        byte[] key = key(headers);
+        boolean durable = false;
         try {
-            return posted.answer().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            for (Iterator<byte[]> values = values(headers, body); values.hasNext(); ) {
+                var record =
+                        new SourceRecord(
+                                settings.text("topic"),
+                                -1,
+                                -1,
+                                key,
+                                values.next(),
+                                List.of(),
+                                null);
+                if (posted.answer().isDone()
+                        || !waiting.offer(posted.add(record), PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                    return false;
+                }
+            }
+            posted.end();
+            durable = posted.answer().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return durable;
         } catch (TimeoutException | ExecutionException unknown) {
             return false;
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
             return false;
+        } finally {
+            if (!durable) {
+                waiting.removeIf(part -> part.request().equals(posted));
+            }
         }
     }
 
@@ -147,18 +178,15 @@ final class Requests {
         return type.startsWith("application/x-ndjson") || type.startsWith("application/jsonl");
     }
 
-    /** The body, or its lines if it says that they are JSON each. */
-    private static List<byte[]> values(Headers headers, byte[] body) {
+    /** Returns the body, or its lines one by one: all at once, short lines need far more memory. */
+    private static Iterator<byte[]> values(Headers headers, byte[] body) {
         if (!hasLines(headers)) {
-            return List.of(body);
+            return List.of(body).iterator();
         }
-        List<byte[]> lines = new ArrayList<>();
-        for (String line : new String(body, ISO_8859_1).split("\r?\n", -1)) {
-            if (!line.isBlank()) {
-                lines.add(line.getBytes(ISO_8859_1));
-            }
-        }
-        return lines;
+        return LINE_END.splitAsStream(new String(body, ISO_8859_1))
+                .filter(line -> !line.isBlank())
+                .map(line -> line.getBytes(ISO_8859_1))
+                .iterator();
     }
 
     private static void busy(HttpExchange exchange) throws IOException {

@@ -73,6 +73,8 @@ class AwkwardValuesTest {
                 "'n':-9223372036854775808",
                 "'n':9007199254740993",
                 "'f':0.1",
+                "'f':-0.0",
+                "'d':-0.0",
                 "'f':3.4028235E38",
                 "'d':4.9E-324",
                 "'d':'NaN'",
@@ -134,5 +136,30 @@ class AwkwardValuesTest {
                                 "{'type':'bytes','logicalType':'decimal','precision':2,'scale':2}"
                                         .replace('\'', '"')));
         assertThat(toJson(fraction, fromJson(fraction, "0"))).isEqualTo("0.00");
+    }
+
+    private static RecordFormat.Converter avro(String schema) {
+        return converter("avro", Map.of("schema", schema.replace('\'', '"')));
+    }
+
+    @Test
+    void aSmallDecimalHasNoExponent() {
+        var money = avro("{'type':'bytes','logicalType':'decimal','precision':16,'scale':8}");
+        assertThat(toJson(money, fromJson(money, "0"))).isEqualTo("0.00000000");
+    }
+
+    @Test
+    void itemsWithoutBytesAreLimitedAcrossBlocks() {
+        byte[] twoBlocksOf8000 = {(byte) 0x80, 0x7D, (byte) 0x80, 0x7D, 0};
+        assertThatThrownBy(() -> toJson(avro("{'type':'array','items':'null'}"), twoBlocksOf8000))
+                .hasMessageContaining("items without any bytes");
+    }
+
+    @Test
+    void aRepeatedFieldIsRejected() throws IOException {
+        for (RecordFormat.Converter format : List.of(AVRO, protobuf("reject"))) {
+            assertThatThrownBy(() -> fromJson(format, "{\"n\":1,\"n\":2}"))
+                    .hasMessageContaining("Duplicate field 'n'");
+        }
     }
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
 import com.fasterxml.jackson.dataformat.csv.CsvMapper;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +39,7 @@ final class RecordLines implements ObjectFormat {
     private final List<String> columns;
     private final CsvMapper csv =
             CsvMapper.csvBuilder().enable(CsvGenerator.Feature.STRICT_CHECK_FOR_QUOTING).build();
+
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
     RecordLines(Settings settings) {
@@ -109,18 +112,32 @@ final class RecordLines implements ObjectFormat {
         }
     }
 
-    /** Numbers keep their digits. */
+    /** Copies a value without its white space. Numbers keep their text. */
     private static void copy(byte[] value, JsonGenerator to) throws IOException, UnfitException {
         try (JsonParser parser = JSON.createParser(value)) {
             JsonToken first = parser.nextToken();
             if (first == null) {
                 throw new UnfitException("its value is empty, which is no JSON");
             }
-            to.copyCurrentStructureExact(parser);
+            do {
+                if (parser.currentToken().isNumeric()) {
+                    to.writeNumber(checked(parser.getText()));
+                } else {
+                    to.copyCurrentEvent(parser);
+                }
+            } while (!parser.getParsingContext().inRoot() && parser.nextToken() != null);
             if (parser.nextToken() != null) {
                 throw new UnfitException("its value goes on behind its end");
             }
         }
+    }
+
+    /** Throws a NumberFormatException for an exponent that readers of the object cannot parse. */
+    private static String checked(String number) {
+        if (number.indexOf('e') >= 0 || number.indexOf('E') >= 0) {
+            var _ = new BigDecimal(number);
+        }
+        return number;
     }
 
     private void envelope(SinkRecord record) throws IOException, UnfitException {
@@ -168,15 +185,17 @@ final class RecordLines implements ObjectFormat {
     }
 
     private byte[] row(SinkRecord record) throws IOException, UnfitException {
-        JsonNode value = RecordValues.object(record);
-        List<String> cells = columns.stream().map(column -> cell(value.path(column))).toList();
+        JsonNode value = RecordValues.requireObject(VerbatimJson.read(RecordValues.bytes(record)));
+        List<Object> cells = columns.stream().map(column -> cell(value.path(column))).toList();
         return csv.writer(CsvSchema.emptySchema()).writeValueAsBytes(cells);
     }
 
-    private static String cell(JsonNode member) {
+    /** Returns the content of a cell. An empty string is quoted to distinguish it from null. */
+    private static Object cell(JsonNode member) {
         if (member.isMissingNode() || member.isNull()) {
             return "";
         }
-        return member.isContainerNode() ? member.toString() : member.asText();
+        String text = VerbatimJson.text(member);
+        return text.isEmpty() ? new RawValue("\"\"") : text;
     }
 }

@@ -11,6 +11,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 
 import io.mortise.spi.connector.SinkRecord;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 
 /** The values of records, for formats that need one. */
@@ -19,6 +21,7 @@ final class RecordValues {
             JsonMapper.builder()
                     .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
                     .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
                     .build()
                     .reader();
@@ -43,6 +46,10 @@ final class RecordValues {
         } catch (IOException | NumberFormatException malformed) {
             throw noJson(malformed);
         }
+        return requireObject(value);
+    }
+
+    static JsonNode requireObject(@Nullable JsonNode value) throws UnfitException {
         if (value == null || !value.isObject()) {
             throw new UnfitException("its value is no JSON object, so it has no members");
         }

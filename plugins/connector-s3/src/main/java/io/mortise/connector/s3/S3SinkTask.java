@@ -267,7 +267,7 @@ final class S3SinkTask implements SinkTask {
                                         FIRST_TIMESTAMP,
                                         Long.toString(object.firstMillis()),
                                         CONNECTOR,
-                                        context.connector()))
+                                        context.qualifiedName()))
                         .build();
         try {
             to.putObject(request, RequestBody.fromBytes(body));
@@ -287,7 +287,11 @@ final class S3SinkTask implements SinkTask {
             Map<String, String> found =
                     from.headObject(it -> it.bucket(bucket).key(name)).metadata();
             String next = found.get(NEXT_OFFSET);
-            if (next == null || !context.connector().equals(found.get(CONNECTOR))) {
+            String writer = found.get(CONNECTOR);
+            // Objects of release 0.4.0 have the plain name of their connector.
+            if (next == null
+                    || !(context.qualifiedName().equals(writer)
+                            || context.connector().equals(writer))) {
                 throw new RefusedException(
                         Reason.RESOURCE_EXISTS,
                         "object "

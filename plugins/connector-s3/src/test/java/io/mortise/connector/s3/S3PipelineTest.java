@@ -15,6 +15,9 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.testing.connector.SinkHarness;
 
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -267,6 +270,59 @@ class S3PipelineTest {
     void tlsVerifiesTheCertificateAndTheHostName() throws Exception {
         try (var tls = new TlsCheck(port())) {
             tls.verify(new S3Sink(), address -> through("https://" + address));
+        }
+    }
+
+    @Test
+    void numbersKeepTheirTextAndAnEmptyStringIsNotNull() throws Exception {
+        String value = "{\"a\":0.00000000,\"b\":null,\"c\":\"\",\"d\":[-0.0,{}]}";
+        for (String format : List.of("json", "csv")) {
+            Map<String, String> all = new HashMap<>(minio.settings());
+            all.putAll(
+                    Map.of(
+                            "object.max.age.ms",
+                            "0",
+                            "object.format",
+                            format,
+                            "errors.tolerance",
+                            "all"));
+            if (format.equals("csv")) {
+                all.put("csv.columns", "b,a,c,d,e");
+            }
+            try (var harness = new SinkHarness(new S3Sink(), format, all, "text-" + format);
+                    var run = harness.task()) {
+                append(harness, value, "{\"a\":1,\"a\":2}");
+                run.finish();
+            }
+        }
+        assertThat(lines("text-json/")).isEqualTo(value + "\n");
+        assertThat(lines("text-csv/")).isEqualTo("b,a,c,d,e\n,0.00000000,\"\",\"[-0.0,{}]\",\n");
+    }
+
+    @Test
+    void anotherBrokersObjectWithTheSameTimestampIsNotTakenForWritten(@TempDir Path other)
+            throws Exception {
+        try (ConnectorBroker first = ConnectorBroker.start(data, "connector-s3");
+                ConnectorBroker second = ConnectorBroker.start(other, "connector-s3")) {
+            long now = System.currentTimeMillis();
+            for (ConnectorBroker site : List.of(first, second)) {
+                site.topic("sites", 1);
+                try (var producer =
+                        new KafkaProducer<>(
+                                Map.<String, Object>of("bootstrap.servers", site.bootstrap()),
+                                new StringSerializer(),
+                                new StringSerializer())) {
+                    producer.send(new ProducerRecord<>("sites", 0, now, "k", "1")).get();
+                }
+                site.connector(
+                        "sites",
+                        "connector-s3",
+                        "sites",
+                        settings(Map.of("object.max.age.ms", "0")));
+                ConnectorBroker.await(() -> !lines("sites/").isEmpty(), () -> "no object");
+            }
+            assertThat(second.awaitState("sites", "FAILED").toString())
+                    .contains("not this connector's");
         }
     }
 }

@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.s3;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
+import io.mortise.spi.testing.connector.ValueSample;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,5 +65,16 @@ class S3SinkKitTest extends SinkConnectorTck {
     @Override
     protected void back() throws Exception {
         minio.startAgain();
+    }
+
+    @Override
+    protected SampleReader sampleReader() {
+        return number ->
+                minio.objects("kit/0/%018d".formatted(number / 100)).values().stream()
+                        .flatMap(String::lines)
+                        .filter(line -> line.startsWith("{\"id\":" + number + ","))
+                        .map(line -> ValueSample.fromJson(line.getBytes(UTF_8)))
+                        .findFirst()
+                        .orElseThrow();
     }
 }

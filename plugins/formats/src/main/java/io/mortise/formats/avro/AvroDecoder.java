@@ -28,8 +28,12 @@ final class AvroDecoder {
     private final ByteBuffer in;
     private int depth;
 
+    /** The number of items that all further arrays and maps may have together. */
+    private long itemsLeft;
+
     AvroDecoder(ByteBuffer in) {
         this.in = in.order(ByteOrder.LITTLE_ENDIAN);
+        this.itemsLeft = (long) in.remaining() + MOST_EMPTY_ITEMS;
     }
 
     /**
@@ -138,6 +142,11 @@ final class AvroDecoder {
         }
         if (count < 0 || count > (long) in.remaining() + MOST_EMPTY_ITEMS) {
             throw tooShort();
+        }
+        itemsLeft -= count;
+        if (itemsLeft < 0) {
+            throw new IllegalArgumentException(
+                    "it has more than " + MOST_EMPTY_ITEMS + " items without any bytes");
         }
         return count;
     }

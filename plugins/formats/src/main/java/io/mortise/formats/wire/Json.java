@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.formats.wire;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -24,6 +26,8 @@ public final class Json {
             JsonMapper.builder()
                     .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+                    .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
                     .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
                     .build();
 
@@ -38,8 +42,9 @@ public final class Json {
      * @throws IllegalArgumentException it is no JSON
      */
     public static JsonNode read(byte[] bytes) {
-        try {
-            return MAPPER.readTree(bytes);
+        try (JsonParser parser = new SignedZeroParser(MAPPER.createParser(bytes))) {
+            JsonNode value = MAPPER.readTree(parser);
+            return value == null ? NODES.missingNode() : value;
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("it is no JSON: " + words(e), e);
         } catch (IOException e) {

@@ -116,7 +116,7 @@ class GroupsTest {
         assertThat(api.refused(400, "POST", reset, "{}")).contains("'to' is missing");
         assertThat(api.refused(400, "POST", reset, "{'to': 'time'}")).contains("needs 'timestamp'");
         assertThat(api.refused(400, "POST", reset, "{'to': 'latest', 'offset': 1}"))
-                .contains("'offset' goes with");
+                .contains("'offset' is allowed only with");
         assertThat(api.refused(400, "POST", reset, "{'to': 'latest', 'partition': 0}"))
                 .contains("needs a 'topic'");
         assertThat(

@@ -232,7 +232,7 @@ final class AdminRouterTest {
                 "{'name':'t','configs':{'cleanup.policy':'tidy'}}",
                 "allowed: one or more of delete, compact");
         refused(404, "GET", "/nothing", "", "nothing at /api/v1/nothing");
-        refused(404, "PUT", "/topics", "", "does not know PUT");
+        refused(404, "PUT", "/topics", "", "does not support PUT");
     }
 
     @Test

@@ -10,7 +10,7 @@ import path from "node:path";
 import { gzipSync } from "node:zlib";
 
 const PAGES = "target/web/console";
-const MOST_GZIP_BYTES = 250_000;
+const MAX_GZIP_BYTES = 250_000;
 const LICENCES = ["Apache-2.0", "MIT", "BSD-2-Clause", "BSD-3-Clause", "CC0-1.0", "EPL-2.0"];
 
 function fail(message) {
@@ -55,8 +55,8 @@ function compress() {
     fs.writeFileSync(`${file}.gz`, compressed);
     total += compressed.length;
   }
-  if (total > MOST_GZIP_BYTES)
-    fail(`the first load is ${total} bytes with gzip; at most ${MOST_GZIP_BYTES} are allowed`);
+  if (total > MAX_GZIP_BYTES)
+    fail(`the first load is ${total} bytes with gzip; at most ${MAX_GZIP_BYTES} are allowed`);
   console.log(`console: the first load is ${Math.round(total / 1000)} kB with gzip`);
 }
 

@@ -10,7 +10,7 @@ import type { Message, MessagePage } from "./types";
 
 /** Lists ask for so much of each value; the rest is fetched when a message is opened or exported. */
 export const LISTED_VALUE_BYTES = 4096;
-const MOST_ANSWER_BYTES = 8 << 20;
+const MAX_ANSWER_BYTES = 8 << 20;
 const TAIL_MESSAGES = 200;
 const TAIL_DRAW_MILLIS = 250;
 
@@ -33,7 +33,7 @@ export function useMessages(query: Query): Loaded<MessagePage> {
       const read = (from: Query[string]) =>
         get<MessagePage>(
           "/messages",
-          { ...query, from, valueBytes: LISTED_VALUE_BYTES, bytes: MOST_ANSWER_BYTES },
+          { ...query, from, valueBytes: LISTED_VALUE_BYTES, bytes: MAX_ANSWER_BYTES },
           signal,
         );
       try {
@@ -68,7 +68,7 @@ export function useTail(query: Query, running: boolean): Loaded<Tail> {
   const [loaded, setLoaded] = useState<Loaded<Tail> & { key?: string }>({});
   useTask(
     async (signal) => {
-      const asked = { ...query, valueBytes: LISTED_VALUE_BYTES, bytes: MOST_ANSWER_BYTES };
+      const asked = { ...query, valueBytes: LISTED_VALUE_BYTES, bytes: MAX_ANSWER_BYTES };
       let messages: Message[] = [];
       let skipped = false;
       let partial: boolean | undefined;

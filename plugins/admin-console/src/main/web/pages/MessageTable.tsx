@@ -16,7 +16,7 @@ import { Export, Table } from "../ui/tables";
 import { Text, Time } from "../ui/Text";
 
 /** A dialog shows so many characters or bytes of a value; a download has all. */
-const MOST_SHOWN = 32_768;
+const MAX_SHOWN = 32_768;
 
 const CSV_COLUMNS = ["topic", "partition", "offset", "time", "key", "keyBase64", "value", "valueBase64", "headers"];
 
@@ -168,7 +168,7 @@ function MessageDialog({ listed }: { listed: Message }) {
 export function Payload({ of, file }: { of: Value; file: string }) {
   const raw = useMemo(() => bytesOf(of.value, of.valueBase64), [of.value, of.valueBase64]);
   const text = useMemo(() => of.value ?? new TextDecoder("utf-8", { ignoreBOM: true }).decode(raw ?? undefined), [raw]);
-  const json = useMemo(() => !!of.value && text.length <= MOST_SHOWN && isJson(text), [text]);
+  const json = useMemo(() => !!of.value && text.length <= MAX_SHOWN && isJson(text), [text]);
   const [chosen, choose] = useState("");
   if (!raw) return <Note>The value is null: the message is a tombstone.</Note>;
   const view = chosen || (json ? "JSON" : of.valueBase64 === undefined ? "Text" : "Hex");
@@ -198,10 +198,10 @@ export function Payload({ of, file }: { of: Value; file: string }) {
               </span>
             ),
           )}
-        {view === "Text" && <Text value={text} most={MOST_SHOWN} multiline />}
-        {view === "Hex" && hexDump(raw.subarray(0, MOST_SHOWN))}
+        {view === "Text" && <Text value={text} most={MAX_SHOWN} multiline />}
+        {view === "Hex" && hexDump(raw.subarray(0, MAX_SHOWN))}
       </pre>
-      {(view === "Hex" ? raw : text).length > MOST_SHOWN && (
+      {(view === "Hex" ? raw : text).length > MAX_SHOWN && (
         <Note>This is the beginning. The download has the whole value.</Note>
       )}
     </>

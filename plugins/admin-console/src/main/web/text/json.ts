@@ -7,7 +7,7 @@ export interface JsonToken {
 }
 
 const TOKEN = /"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:]+/g;
-const MOST_INDENTS = 32;
+const MAX_INDENTS = 32;
 
 export function isJson(text: string): boolean {
   try {
@@ -22,7 +22,7 @@ export function isJson(text: string): boolean {
 export function indented(json: string): JsonToken[] {
   const words = json.match(TOKEN) ?? [];
   let depth = 0;
-  const lineBreak = () => "\n" + "  ".repeat(Math.min(depth, MOST_INDENTS));
+  const lineBreak = () => "\n" + "  ".repeat(Math.min(depth, MAX_INDENTS));
   return words.map((word, index): JsonToken => {
     if (word === "{" || word === "[") depth++;
     if (word === "}" || word === "]") depth--;

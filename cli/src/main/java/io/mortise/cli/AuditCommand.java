@@ -15,7 +15,7 @@ import java.util.List;
 /** {@code audit}. */
 @Command(name = "audit", description = "Shows who changed what, the newest last.")
 final class AuditCommand extends BrokerCommand {
-    private static final int MOST_AT_ONCE = 1_000;
+    private static final int MAX_AT_ONCE = 1_000;
 
     @Option(names = "--user", paramLabel = "NAME", description = "Only what this user did.")
     private String user = "";
@@ -43,7 +43,7 @@ final class AuditCommand extends BrokerCommand {
         List<JsonNode> events = new ArrayList<>();
         String older = Long.toString(Long.MAX_VALUE);
         do {
-            int count = Math.min(limit - events.size(), MOST_AT_ONCE);
+            int count = Math.min(limit - events.size(), MAX_AT_ONCE);
             JsonNode page =
                     broker.get(
                             "/audit?limit="

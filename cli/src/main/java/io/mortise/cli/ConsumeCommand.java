@@ -37,8 +37,8 @@ import java.util.concurrent.TimeUnit;
         })
 final class ConsumeCommand extends BrokerCommand {
     private static final int NEWEST = 10;
-    private static final int MOST_AT_ONCE = 1_000;
-    private static final int MOST_SHOWN_BYTES = 4_096;
+    private static final int MAX_AT_ONCE = 1_000;
+    private static final int MAX_SHOWN_BYTES = 4_096;
     private static final int WAIT_SECONDS = 20;
 
     /** How messages are shown. */
@@ -221,7 +221,7 @@ final class ConsumeCommand extends BrokerCommand {
                 + "&from="
                 + encoded(from)
                 + "&limit="
-                + Math.min(most - shown, MOST_AT_ONCE)
+                + Math.min(most - shown, MAX_AT_ONCE)
                 + (waitSeconds > 0 ? "&wait=" + waitSeconds : "");
     }
 
@@ -231,7 +231,7 @@ final class ConsumeCommand extends BrokerCommand {
                 + (key == null ? "" : "&key=" + encoded(key))
                 + (contains == null ? "" : "&contains=" + encoded(contains))
                 + (partition < 0 ? "" : "&partition=" + partition)
-                + (format == Format.TEXT ? "&valueBytes=" + MOST_SHOWN_BYTES : "");
+                + (format == Format.TEXT ? "&valueBytes=" + MAX_SHOWN_BYTES : "");
     }
 
     private long waitSeconds(long heardNanos) {
@@ -308,7 +308,7 @@ final class ConsumeCommand extends BrokerCommand {
         }
         line.append(details).append(' ').append(MessageJson.shown(message, "value"));
         long size = message.path("valueBytes").asLong();
-        if (size > MOST_SHOWN_BYTES) {
+        if (size > MAX_SHOWN_BYTES) {
             line.append("... (").append(size).append(" bytes)");
         }
         return line.toString();

@@ -37,8 +37,8 @@ import java.util.List;
             "  mortise publish readings < readings.txt"
         })
 final class PublishCommand extends BrokerCommand {
-    private static final int MOST_AT_ONCE = 1_000;
-    private static final int MOST_BYTES_AT_ONCE = 1 << 20;
+    private static final int MAX_AT_ONCE = 1_000;
+    private static final int MAX_BYTES_AT_ONCE = 1 << 20;
 
     @Parameters(
             index = "0",
@@ -186,8 +186,8 @@ final class PublishCommand extends BrokerCommand {
                 bytes += line.length;
                 count++;
                 if (in.available() == 0
-                        || waiting.size() == MOST_AT_ONCE
-                        || bytes > MOST_BYTES_AT_ONCE) {
+                        || waiting.size() == MAX_AT_ONCE
+                        || bytes > MAX_BYTES_AT_ONCE) {
                     broker.send("POST", "/messages", waiting);
                     waiting.removeAll();
                     bytes = 0;

@@ -44,7 +44,7 @@ final class History implements World {
 
     private static final int LOOPS = 3;
     private static final int PRODUCERS = 3;
-    private static final int MOST_DAMAGES = 3;
+    private static final int MAX_DAMAGES = 3;
     private static final long SECOND = 1_000_000_000L;
 
     private static final List<Trouble> FAILURES =
@@ -116,7 +116,7 @@ final class History implements World {
         forcesFail = random.nextInt(3) > 0;
         weakLevels = !forcesFail;
         commitsLate = random.nextInt(3) == 0;
-        int damages = random.nextInt(4) == 0 ? MOST_DAMAGES : 0;
+        int damages = random.nextInt(4) == 0 ? MAX_DAMAGES : 0;
         spoiler =
                 new Spoiler(
                         disk,

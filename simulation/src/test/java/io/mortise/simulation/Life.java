@@ -55,7 +55,7 @@ final class Life {
                     .withIntervals(86_400_000_000L, 10_000_000_000L, 4_000_000_000L);
 
     private static final long METADATA_SNAPSHOT_BYTES = 2_000;
-    private static final int MOST_TURNS = 100_000;
+    private static final int MAX_TURNS = 100_000;
 
     final SeededScheduler scheduler;
     final TestMetrics metrics = new TestMetrics();
@@ -190,7 +190,7 @@ final class Life {
     /** Runs until there is nothing to do without time passing. */
     void settle() {
         for (int i = 0; runOne(); i++) {
-            if (i == MOST_TURNS) {
+            if (i == MAX_TURNS) {
                 throw new Violation("the broker does not come to rest");
             }
         }

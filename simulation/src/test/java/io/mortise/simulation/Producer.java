@@ -22,7 +22,7 @@ import java.util.List;
  * and resends unanswered batches in order before any new one.
  */
 final class Producer {
-    private static final int MOST_IN_FLIGHT = 5;
+    private static final int MAX_IN_FLIGHT = 5;
 
     private static final class Sent {
         final ByteBuf batch;
@@ -59,7 +59,7 @@ final class Producer {
         if (!inFlight.isEmpty() && inFlight.stream().noneMatch(it -> it.waiting)) {
             sendAgain(partition);
         } else if (inFlight.stream().allMatch(it -> it.waiting)) {
-            if (inFlight.size() < MOST_IN_FLIGHT) {
+            if (inFlight.size() < MAX_IN_FLIGHT) {
                 ByteBuf batch = history.batch(records, valueBytes);
                 var sent = new Sent(Batches.by(batch, id, epoch, sequence));
                 sequence += records;

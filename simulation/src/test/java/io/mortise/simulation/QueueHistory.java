@@ -56,7 +56,7 @@ final class QueueHistory {
     private static final long MILLISECOND = 1_000_000L;
     private static final long SECOND = 1_000 * MILLISECOND;
     private static final int LOOPS = 3;
-    private static final int MOST_TAKERS = 4;
+    private static final int MAX_TAKERS = 4;
     private static final String TOPIC = "a";
     private static final String QUEUE = "q";
 
@@ -201,7 +201,7 @@ final class QueueHistory {
     }
 
     private void attach() {
-        if (takers.size() < MOST_TAKERS) {
+        if (takers.size() < MAX_TAKERS) {
             takers.add(taker(1 + random.nextInt(10)));
         }
     }

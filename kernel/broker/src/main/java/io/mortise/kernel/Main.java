@@ -59,7 +59,7 @@ public final class Main {
         int carriers = Math.max(MIN_CARRIER_THREADS, Runtime.getRuntime().availableProcessors());
         System.getProperties()
                 .putIfAbsent("jdk.virtualThreadScheduler.parallelism", Integer.toString(carriers));
-        System.setProperty("java.util.logging.manager", ShutdownSafeLogManager.class.getName());
+        System.setProperty("java.util.logging.manager", ShutdownSafeLogging.class.getName());
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, thrown) ->
                         LoggerFactory.getLogger(Main.class)
@@ -248,7 +248,7 @@ public final class Main {
                             log.info("Stopping");
                             broker.close();
                             log.info("Stopped");
-                            ShutdownSafeLogManager.end();
+                            ShutdownSafeLogging.end();
                             ended.countDown();
                         },
                         "mortise-stop");

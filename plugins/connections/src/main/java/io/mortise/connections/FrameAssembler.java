@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  */
 public final class FrameAssembler {
-    private static final int LEAST_BYTES = 64;
+    private static final int MIN_BYTES = 64;
 
     private final @Nullable FrameReservation memory;
     private @Nullable ByteBuf partial;
@@ -139,7 +139,7 @@ public final class FrameAssembler {
             return;
         }
         if (partial == null) {
-            partial = allocator.buffer(Math.max(LEAST_BYTES, bytes));
+            partial = allocator.buffer(Math.max(MIN_BYTES, bytes));
         }
         partial.writeBytes(in);
     }

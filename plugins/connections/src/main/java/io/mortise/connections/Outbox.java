@@ -21,14 +21,14 @@ public final class Outbox {
      */
     public static final int COPY_BYTES = 1024;
 
-    private static final int LEAST_BYTES = 256;
-    private static final int MOST_BYTES = 64 * 1024;
+    private static final int MIN_BYTES = 256;
+    private static final int MAX_BYTES = 64 * 1024;
 
     private final Channel channel;
     private final OpenConnection connection;
     private final EventLoopConnections<?> loop;
     private @Nullable ByteBuf open;
-    private int expectedBytes = LEAST_BYTES;
+    private int expectedBytes = MIN_BYTES;
     private long sentBytes;
     private long writes;
 
@@ -41,7 +41,7 @@ public final class Outbox {
     /** Returns a buffer to which the caller must immediately write the given number of bytes. */
     public ByteBuf reserve(int bytes) {
         ByteBuf buffer = open;
-        if (buffer != null && buffer.readableBytes() + bytes > MOST_BYTES) {
+        if (buffer != null && buffer.readableBytes() + bytes > MAX_BYTES) {
             passOn();
             buffer = null;
         }
@@ -129,7 +129,7 @@ public final class Outbox {
         }
         open = null;
         int written = Integer.highestOneBit(Math.max(1, buffer.readableBytes())) << 1;
-        expectedBytes = Math.clamp(written, LEAST_BYTES, MOST_BYTES);
+        expectedBytes = Math.clamp(written, MIN_BYTES, MAX_BYTES);
         count(buffer);
         channel.write(buffer, channel.voidPromise());
     }

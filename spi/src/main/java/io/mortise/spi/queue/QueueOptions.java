@@ -101,7 +101,7 @@ public record QueueOptions(
                     false,
                     RetryDelay.NONE);
 
-    private static final int MOST_PRIORITIES = 255;
+    private static final int MAX_PRIORITIES = 255;
 
     /**
      * Validates the options.
@@ -116,10 +116,10 @@ public record QueueOptions(
         atLeast(-1, maxBytes, "the maximum number of bytes");
         atLeast(-1, maxInFlight, "the maximum number of messages in flight");
         atLeast(0, maxPriority, "the maximum priority");
-        if (maxPriority > MOST_PRIORITIES) {
+        if (maxPriority > MAX_PRIORITIES) {
             throw new IllegalArgumentException(
                     "the maximum priority must be at most "
-                            + MOST_PRIORITIES
+                            + MAX_PRIORITIES
                             + ", not "
                             + maxPriority);
         }

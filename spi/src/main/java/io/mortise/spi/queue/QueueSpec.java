@@ -24,7 +24,7 @@ public record QueueSpec(
         boolean durable,
         QueueOptions options,
         Map<String, String> attributes) {
-    private static final int MOST_BYTES = 65_535;
+    private static final int MAX_BYTES = 65_535;
 
     /**
      * Validates the name and copies the attributes.
@@ -33,10 +33,10 @@ public record QueueSpec(
      */
     public QueueSpec {
         int bytes = name.getBytes(UTF_8).length;
-        if (bytes == 0 || bytes > MOST_BYTES || name.indexOf('\0') >= 0) {
+        if (bytes == 0 || bytes > MAX_BYTES || name.indexOf('\0') >= 0) {
             throw new IllegalArgumentException(
                     "a queue name must have 1 to "
-                            + MOST_BYTES
+                            + MAX_BYTES
                             + " bytes and no NUL; its length is "
                             + bytes);
         }

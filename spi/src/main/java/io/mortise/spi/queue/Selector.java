@@ -22,7 +22,7 @@ package io.mortise.spi.queue;
  *     an invalid selector
  */
 public record Selector(String text) {
-    private static final int MOST_CHARACTERS = 65_535;
+    private static final int MAX_CHARACTERS = 65_535;
 
     /**
      * Checks the length and characters of the text, but not its syntax.
@@ -30,10 +30,10 @@ public record Selector(String text) {
      * @throws IllegalArgumentException if the text is blank, is too long or contains NUL
      */
     public Selector {
-        if (text.isBlank() || text.length() > MOST_CHARACTERS || text.indexOf('\0') >= 0) {
+        if (text.isBlank() || text.length() > MAX_CHARACTERS || text.indexOf('\0') >= 0) {
             throw new IllegalArgumentException(
                     "a selector must not be blank, and must have at most "
-                            + MOST_CHARACTERS
+                            + MAX_CHARACTERS
                             + " characters and no NUL");
         }
     }

@@ -65,7 +65,7 @@ class ServedPluginsTest {
     /** Each of these costs a slow hash. The other logins use a generated secret. */
     private static final int PASSWORD_LOGINS = 5;
 
-    private static final long MOST_MORE_BYTES = 8L << 20;
+    private static final long MAX_MORE_BYTES = 8L << 20;
     private static final String CONFIG =
             """
             plugins:
@@ -126,8 +126,8 @@ class ServedPluginsTest {
                     metaspace = metaspace();
                 }
             }
-            assertThat(heap() - heap).as("heap").isLessThan(MOST_MORE_BYTES);
-            assertThat(metaspace() - metaspace).as("metaspace").isLessThan(MOST_MORE_BYTES);
+            assertThat(heap() - heap).as("heap").isLessThan(MAX_MORE_BYTES);
+            assertThat(metaspace() - metaspace).as("metaspace").isLessThan(MAX_MORE_BYTES);
             assertThat(load.sent()).isGreaterThan(100);
         }
     }

@@ -44,8 +44,8 @@ class ConnectorCyclesTest {
     private static final int CYCLES = Integer.getInteger("mortise.cycles", DEEP ? 20 : 1);
     private static final String CHEAP = "^(formats|redis)_";
     private static final int RECORDS = 20;
-    private static final long MOST_MORE_BYTES = 8L << 20;
-    private static final int MOST_MORE_SOCKETS = 5;
+    private static final long MAX_MORE_BYTES = 8L << 20;
+    private static final int MAX_MORE_SOCKETS = 5;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -106,10 +106,10 @@ class ConnectorCyclesTest {
                     .hasSizeLessThan(2);
             assertThat(last.heapBytes() - first.heapBytes())
                     .as("more heap")
-                    .isLessThan(MOST_MORE_BYTES);
+                    .isLessThan(MAX_MORE_BYTES);
             assertThat(last.sockets() - first.sockets())
                     .as("more sockets")
-                    .isLessThanOrEqualTo(MOST_MORE_SOCKETS);
+                    .isLessThanOrEqualTo(MAX_MORE_SOCKETS);
         }
     }
 

@@ -41,9 +41,9 @@ class ConnectorOutagesTest {
     private static final int RECORDS_PER_ROUND = 40;
 
     // From the middle of the outage to its end. Attempts under way come and go.
-    private static final long MOST_MORE_BYTES = 48L << 20;
-    private static final int MOST_MORE_THREADS = 40;
-    private static final int MOST_MORE_SOCKETS = 40;
+    private static final long MAX_MORE_BYTES = 48L << 20;
+    private static final int MAX_MORE_THREADS = 40;
+    private static final int MAX_MORE_SOCKETS = 40;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -135,12 +135,12 @@ class ConnectorOutagesTest {
             return () -> {
                 assertThat(end.heapBytes() - middle.heapBytes())
                         .as("more heap")
-                        .isLessThan(MOST_MORE_BYTES);
+                        .isLessThan(MAX_MORE_BYTES);
                 assertThat(end.threads())
-                        .hasSizeLessThan(middle.threads().size() + MOST_MORE_THREADS);
+                        .hasSizeLessThan(middle.threads().size() + MAX_MORE_THREADS);
                 assertThat(end.sockets() - middle.sockets())
                         .as("more sockets")
-                        .isLessThan(MOST_MORE_SOCKETS);
+                        .isLessThan(MAX_MORE_SOCKETS);
             };
         }
     }

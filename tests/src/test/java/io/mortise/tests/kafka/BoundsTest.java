@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class BoundsTest {
     private static final int CONNECTIONS = 2_000;
-    private static final long MOST_BYTES_EACH = 1_024;
+    private static final long MAX_BYTES_EACH = 1_024;
 
     @TempDir Path data;
 
@@ -48,7 +48,7 @@ class BoundsTest {
                 }
             }
             TimeUnit.MILLISECONDS.sleep(300); // lets the last bytes arrive
-            assertThat(heldBytes() - before).isLessThan(CONNECTIONS * MOST_BYTES_EACH);
+            assertThat(heldBytes() - before).isLessThan(CONNECTIONS * MAX_BYTES_EACH);
             for (Socket client : clients) {
                 client.setSoTimeout(30_000);
                 assertThat(ended(client)).isTrue();

@@ -25,7 +25,7 @@ class BackpressureTest {
     private static final int QOS0_BYTES = 1_000;
     private static final int QOS0_MESSAGES = 30_000;
     private static final int WINDOW = 50;
-    private static final long MOST_MORE_BYTES = 8L << 20;
+    private static final long MAX_MORE_BYTES = 8L << 20;
 
     @Test
     void backlogOfASlowSubscriberIsReadFromTheLog(@TempDir Path data) throws Exception {
@@ -38,7 +38,7 @@ class BackpressureTest {
             publish(sender, 0, 500); // the subscriber is behind already, buffers have their size
             long before = usedBytes();
             publish(sender, 500, MESSAGES);
-            assertThat(usedBytes() - before).isLessThan(MOST_MORE_BYTES);
+            assertThat(usedBytes() - before).isLessThan(MAX_MORE_BYTES);
             for (int i = 0; i < MESSAGES; i++) {
                 assertThat(number(slow)).isEqualTo(i);
             }

@@ -39,7 +39,7 @@ class SlowSubscriberTest {
     private static final int WARM_UP = 5_000; // more than the ring holds
     private static final int IN_FLIGHT = 50;
     private static final long SILENT_SECONDS = Boolean.getBoolean("mortise.deep") ? 60 : 0;
-    private static final long MOST_MORE_KILOBYTES = 8 * 1024;
+    private static final long MAX_MORE_KILOBYTES = 8 * 1024;
     private static final Pattern HEAP = Pattern.compile("Total +\\d+ +(\\d+)");
     private static final Pattern BESIDE = Pattern.compile("Other \\(reserved=(\\d+)KB");
 
@@ -60,7 +60,7 @@ class SlowSubscriberTest {
             long after = usedKilobytes(broker);
             assertThat(after - before)
                     .as("%d KB, then %d KB", before, after)
-                    .isLessThan(MOST_MORE_KILOBYTES);
+                    .isLessThan(MAX_MORE_KILOBYTES);
             for (int i = 0; i < MESSAGES; i++) {
                 assertThat(subscriber.number()).isEqualTo(i);
             }

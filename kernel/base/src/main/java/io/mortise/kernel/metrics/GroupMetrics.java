@@ -36,7 +36,7 @@ import java.util.function.ToLongFunction;
  */
 public final class GroupMetrics implements AutoCloseable {
     /** The maximum number of groups that get their own series. */
-    static final int MOST_NAMED = 100;
+    static final int MAX_NAMED = 100;
 
     private static final int LONGEST_NAME = 255;
     private static final int GROUPS_PER_TICK = 500;
@@ -167,7 +167,7 @@ public final class GroupMetrics implements AutoCloseable {
         byName.values().stream()
                 .filter(it -> it.name().group().length() <= LONGEST_NAME)
                 .sorted(FURTHEST_FIRST)
-                .limit(MOST_NAMED)
+                .limit(MAX_NAMED)
                 .forEach(it -> furthest.put(it.name(), it));
         for (Name name : List.copyOf(series.keySet())) {
             if (!furthest.containsKey(name)) {

@@ -37,7 +37,7 @@ public final class BatchingDelay implements Runnable {
     /** How long a decision is kept. Doubles each time that pauses prove useless. */
     private static final long HOLDS_NANOS = 2_000_000_000;
 
-    private static final int MOST_DOUBLINGS = 3;
+    private static final int MAX_DOUBLINGS = 3;
 
     /**
      * The minimum ratio of the message rates with and without pauses for enabling pauses. Sixteen
@@ -163,7 +163,7 @@ public final class BatchingDelay implements Runnable {
                     isDense()
                             && with.messagesPerNano() >= same * without.messagesPerNano()
                             && with.turnsPerNano() <= FEWER * without.turnsPerNano();
-            failedProbes = worth ? 0 : Math.min(failedProbes + 1, MOST_DOUBLINGS);
+            failedProbes = worth ? 0 : Math.min(failedProbes + 1, MAX_DOUBLINGS);
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.List;
  * and blocking.
  */
 public final class ConfinedFiles {
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     private final List<Path> directories;
 
@@ -85,9 +85,9 @@ public final class ConfinedFiles {
                 throw new IOException(file + " is not a regular file");
             }
             try (InputStream in = Files.newInputStream(real, LinkOption.NOFOLLOW_LINKS)) {
-                byte[] bytes = in.readNBytes(MOST_BYTES + 1);
-                if (bytes.length > MOST_BYTES) {
-                    throw new IOException(file + " is larger than " + MOST_BYTES + " bytes");
+                byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+                if (bytes.length > MAX_BYTES) {
+                    throw new IOException(file + " is larger than " + MAX_BYTES + " bytes");
                 }
                 return bytes;
             }

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /** A recursive-descent parser for selectors, with rules from lowest to highest precedence. */
 final class SelectorParser {
     /** The maximum nesting of parentheses and unary operators, which prevents a stack overflow. */
-    private static final int MOST_NESTED = 100;
+    private static final int MAX_NESTED = 100;
 
     private final Tokens tokens;
     private int nested;
@@ -72,8 +72,8 @@ final class SelectorParser {
 
     private Term nested(Supplier<Term> rule) {
         nested++;
-        if (nested > MOST_NESTED) {
-            throw tokens.fault("more than " + MOST_NESTED + " levels of nesting");
+        if (nested > MAX_NESTED) {
+            throw tokens.fault("more than " + MAX_NESTED + " levels of nesting");
         }
         Term found = rule.get();
         nested--;

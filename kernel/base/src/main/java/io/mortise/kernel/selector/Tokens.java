@@ -20,7 +20,7 @@ final class Tokens {
         END
     }
 
-    private static final int MOST_SHOWN = 40;
+    private static final int MAX_SHOWN = 40;
     private static final Set<String> KEYWORDS =
             Set.of(
                     "NOT", "AND", "OR", "BETWEEN", "LIKE", "IN", "IS", "NULL", "ESCAPE", "TRUE",
@@ -73,7 +73,7 @@ final class Tokens {
             case END -> "the end";
             case TEXT -> "a text";
             case KEYWORD, NAME, NUMBER, SYMBOL ->
-                    "'" + text.substring(0, Math.min(text.length(), MOST_SHOWN)) + "'";
+                    "'" + text.substring(0, Math.min(text.length(), MAX_SHOWN)) + "'";
         };
     }
 

@@ -95,7 +95,7 @@ class GroupMetricsTest {
         GroupMetrics running = start();
         scheduler.advanceNanos(SECONDS.toNanos(50));
 
-        assertThat(lags()).hasSize(GroupMetrics.MOST_NAMED);
+        assertThat(lags()).hasSize(GroupMetrics.MAX_NAMED);
         assertThat(metrics.text()).contains("mortise_consumer_groups 2000.0");
         assertThat(rounds).isEqualTo(2);
         running.close();

@@ -18,11 +18,11 @@ import java.util.ArrayDeque;
 class BatchingDelayTest {
     private static final long TURN_NANOS = 300_000;
     private static final long REST_NANOS = 1_000_000;
-    private static final int MOST_TIMES = 4;
+    private static final int MAX_TIMES = 4;
     private static final long MINUTE_NANOS = 60_000_000_000L;
 
     private final FakeClock clock = new FakeClock();
-    private final BatchingDelay rest = new BatchingDelay(clock, REST_NANOS, MOST_TIMES);
+    private final BatchingDelay rest = new BatchingDelay(clock, REST_NANOS, MAX_TIMES);
 
     /** What there is for a turn that begins so long after the one before. */
     @FunctionalInterface
@@ -85,7 +85,7 @@ class BatchingDelayTest {
     @Test
     void thereAreNoneForSingleMessagesNorForFullTurns() {
         assertThat(rests(nanos -> 1)).isZero();
-        assertThat(rests(nanos -> MOST_TIMES * 256)).isZero();
+        assertThat(rests(nanos -> MAX_TIMES * 256)).isZero();
     }
 
     @Test
@@ -101,7 +101,7 @@ class BatchingDelayTest {
         rests(nanos -> (int) (nanos / 100_000));
         assertThat(rest.nanos()).isEqualTo(REST_NANOS);
         rests(nanos -> (int) (nanos / 10_000));
-        assertThat(rest.nanos()).isEqualTo(MOST_TIMES * REST_NANOS);
+        assertThat(rest.nanos()).isEqualTo(MAX_TIMES * REST_NANOS);
     }
 
     @Test

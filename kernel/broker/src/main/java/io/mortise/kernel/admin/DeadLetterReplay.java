@@ -26,9 +26,9 @@ import java.util.concurrent.CompletionException;
  * but loses none. Messages that cannot be replayed stay in the queue unchanged. Blocks.
  */
 final class DeadLetterReplay {
-    private static final int MOST_UNDER_WAY = 500;
-    private static final long MOST_BYTES_UNDER_WAY = 8 << 20;
-    private static final int MOST_REASONS = 20;
+    private static final int MAX_UNDER_WAY = 500;
+    private static final long MAX_BYTES_UNDER_WAY = 8 << 20;
+    private static final int MAX_REASONS = 20;
 
     private record Sent(Run run, long offset, CompletableFuture<Void> durable) {}
 
@@ -67,7 +67,7 @@ final class DeadLetterReplay {
     Map<String, Object> run(long limit) {
         var scan = new QueueScan(waiting, browser);
         while (replayed < limit) {
-            int most = (int) Math.min(MOST_UNDER_WAY, limit - replayed);
+            int most = (int) Math.min(MAX_UNDER_WAY, limit - replayed);
             List<Run> runs = scan.next(most);
             if (runs.isEmpty()) {
                 break;
@@ -98,7 +98,7 @@ final class DeadLetterReplay {
                             protocol.replay(call.tenant(), message).toCompletableFuture()));
             bytesUnderWay += message.payload().readableBytes();
         }
-        if (bytesUnderWay >= MOST_BYTES_UNDER_WAY) {
+        if (bytesUnderWay >= MAX_BYTES_UNDER_WAY) {
             settle();
         }
         return true;
@@ -135,7 +135,7 @@ final class DeadLetterReplay {
 
     private void skip(String reason) {
         skipped++;
-        boolean room = reasons.size() < MOST_REASONS || reasons.containsKey(reason);
+        boolean room = reasons.size() < MAX_REASONS || reasons.containsKey(reason);
         reasons.merge(room ? reason : "other reasons", 1L, Long::sum);
     }
 }

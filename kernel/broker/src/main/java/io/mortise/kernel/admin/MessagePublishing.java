@@ -37,7 +37,7 @@ final class MessagePublishing {
     private static final byte AT_MOST_ONCE = 0;
     private static final byte AT_LEAST_ONCE = 1;
     private static final byte EXACTLY_ONCE = 2;
-    private static final long MOST_EXPIRY_SECONDS = 0xFFFF_FFFFL;
+    private static final long MAX_EXPIRY_SECONDS = 0xFFFF_FFFFL;
 
     private final Topics topics;
     private final DirectPublisher publisher;
@@ -225,8 +225,8 @@ final class MessagePublishing {
 
         private static long expiry(AdminCall.Body body) {
             long seconds = body.number("expirySeconds", -1);
-            if (seconds > MOST_EXPIRY_SECONDS || seconds < 0 && body.has("expirySeconds")) {
-                throw AdminCall.invalid("'expirySeconds' must be from 0 to " + MOST_EXPIRY_SECONDS);
+            if (seconds > MAX_EXPIRY_SECONDS || seconds < 0 && body.has("expirySeconds")) {
+                throw AdminCall.invalid("'expirySeconds' must be from 0 to " + MAX_EXPIRY_SECONDS);
             }
             return seconds;
         }

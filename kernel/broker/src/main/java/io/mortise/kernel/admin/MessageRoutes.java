@@ -35,10 +35,10 @@ import java.util.stream.Collectors;
  */
 public final class MessageRoutes {
     private static final int DEFAULT_MESSAGES = 100;
-    private static final int MOST_MESSAGES = 10_000;
+    private static final int MAX_MESSAGES = 10_000;
     private static final int DEFAULT_BYTES = 1 << 20;
-    private static final int MOST_BYTES = 8 << 20;
-    private static final int MOST_WAIT_SECONDS = 30;
+    private static final int MAX_BYTES = 8 << 20;
+    private static final int MAX_WAIT_SECONDS = 30;
 
     private final BrokerTopics topics;
     private final MessageBrowser browser;
@@ -87,9 +87,9 @@ public final class MessageRoutes {
                 new Query(
                         partitions(selection.topic(), query),
                         selection.wanted(),
-                        (int) query.number("limit", DEFAULT_MESSAGES, 1, MOST_MESSAGES),
-                        (int) query.number("bytes", DEFAULT_BYTES, 1, MOST_BYTES));
-        long seconds = query.number("wait", 0, 0, MOST_WAIT_SECONDS);
+                        (int) query.number("limit", DEFAULT_MESSAGES, 1, MAX_MESSAGES),
+                        (int) query.number("bytes", DEFAULT_BYTES, 1, MAX_BYTES));
+        long seconds = query.number("wait", 0, 0, MAX_WAIT_SECONDS);
         long valueBytes = query.number("valueBytes", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
         Found found =
                 query.has("from")

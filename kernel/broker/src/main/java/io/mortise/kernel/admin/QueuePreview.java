@@ -22,8 +22,8 @@ import java.util.Map;
  */
 final class QueuePreview {
     private static final int DEFAULT_MESSAGES = 100;
-    private static final int MOST_MESSAGES = 1_000;
-    private static final long MOST_BYTES = 8 << 20;
+    private static final int MAX_MESSAGES = 1_000;
+    private static final long MAX_BYTES = 8 << 20;
 
     private final AdminCall call;
     private final AdministeredQueue queue;
@@ -37,7 +37,7 @@ final class QueuePreview {
         this.call = call;
         this.queue = queue;
         this.browser = browser;
-        this.limit = (int) query.number("limit", DEFAULT_MESSAGES, 1, MOST_MESSAGES);
+        this.limit = (int) query.number("limit", DEFAULT_MESSAGES, 1, MAX_MESSAGES);
         this.valueBytes = (int) query.number("valueBytes", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
     }
 
@@ -45,7 +45,7 @@ final class QueuePreview {
     List<Map<String, Object>> rows() {
         var scan = new QueueScan(queue.waiting(), browser);
         List<Map<String, Object>> rows = new ArrayList<>();
-        while (rows.size() < limit && bytes < MOST_BYTES) {
+        while (rows.size() < limit && bytes < MAX_BYTES) {
             List<Run> runs = scan.next(limit - rows.size());
             if (runs.isEmpty()) {
                 break;
@@ -65,7 +65,7 @@ final class QueuePreview {
                             (message, stored) -> {
                                 rows.add(row(topic, message, stored));
                                 bytes += Math.min(valueBytes, stored.payload().readableBytes());
-                                return bytes < MOST_BYTES;
+                                return bytes < MAX_BYTES;
                             });
             if (!room) {
                 break;

@@ -26,7 +26,7 @@ import java.util.Map;
 /** {@code /sessions}: persistent sessions and their pending messages. */
 public final class SessionRoutes {
     private static final long FOR_EVER = 0xFFFF_FFFFL;
-    private static final int MOST_IN_FLIGHT_SHOWN = 1_000;
+    private static final int MAX_IN_FLIGHT_SHOWN = 1_000;
 
     private final SessionDirectory sessions;
     private final QueueRegistry queues;
@@ -81,7 +81,7 @@ public final class SessionRoutes {
         row.put(
                 "inFlightMessages",
                 contents.inFlight().stream()
-                        .limit(MOST_IN_FLIGHT_SHOWN)
+                        .limit(MAX_IN_FLIGHT_SHOWN)
                         .map(SessionRoutes::row)
                         .toList());
         row.put("will", will(call, contents.will()));

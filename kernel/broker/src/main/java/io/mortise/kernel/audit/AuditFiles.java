@@ -31,7 +31,7 @@ public final class AuditFiles {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFiles.class);
     private static final String DIRECTORY = "audit";
     private static final int FILE_BYTES = 256 << 10;
-    private static final int MOST_FILES = 256;
+    private static final int MAX_FILES = 256;
 
     /** The maximum number of files that one query reads. Its result says where to continue. */
     private static final int FILES_AT_ONCE = 8;
@@ -65,7 +65,7 @@ public final class AuditFiles {
      * @param files the data directory
      */
     public AuditFiles(FileLayer files, ObjectMapper json) {
-        this(files, json, FILE_BYTES, MOST_FILES);
+        this(files, json, FILE_BYTES, MAX_FILES);
     }
 
     AuditFiles(FileLayer files, ObjectMapper json, int fileBytes, int mostFiles) {

@@ -31,11 +31,11 @@ public final class AuditLog {
     /** The user name recorded for the admin token, the command line and login links. */
     public static final String OWNER = "(owner)";
 
-    static final int MOST_REPEATING_A_MINUTE = 20;
+    static final int MAX_REPEATING_A_MINUTE = 20;
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final int MOST_CHARACTERS = 512;
-    private static final int MOST_DETAILS = 4_096;
+    private static final int MAX_CHARACTERS = 512;
+    private static final int MAX_DETAILS = 4_096;
 
     /**
      * An audited action.
@@ -120,7 +120,7 @@ public final class AuditLog {
             routines.clear();
             minuteEndNanos = now + MINUTE_NANOS;
         }
-        return seen.size() < MOST_REPEATING_A_MINUTE && seen.add(event.toString());
+        return seen.size() < MAX_REPEATING_A_MINUTE && seen.add(event.toString());
     }
 
     /**
@@ -150,12 +150,12 @@ public final class AuditLog {
 
     private static @Nullable JsonNode bounded(@Nullable JsonNode details) {
         String text = String.valueOf(details);
-        return text.length() <= MOST_DETAILS
+        return text.length() <= MAX_DETAILS
                 ? details
                 : JsonNodeFactory.instance.objectNode().put("begins", cut(text));
     }
 
     private static String cut(String text) {
-        return text.length() <= MOST_CHARACTERS ? text : text.substring(0, MOST_CHARACTERS) + "...";
+        return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + "...";
     }
 }

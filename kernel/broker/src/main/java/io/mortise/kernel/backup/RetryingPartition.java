@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 /** Reads a partition, and retries while it is temporarily unavailable. Not thread-safe; blocks. */
 final class RetryingPartition {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final int MOST_PAUSES = 200;
+    private static final int MAX_PAUSES = 200;
 
     private final BrokerTopic topic;
     private final int index;
@@ -140,7 +140,7 @@ final class RetryingPartition {
 
     private void pause(Refusal why) {
         boolean passes = why.remedy() == Remedy.RETRY_LATER || why.remedy() == Remedy.GO_ELSEWHERE;
-        if (!passes || pauses++ >= MOST_PAUSES) {
+        if (!passes || pauses++ >= MAX_PAUSES) {
             throw new RefusedException(why);
         }
         var over = new CompletableFuture<Boolean>();

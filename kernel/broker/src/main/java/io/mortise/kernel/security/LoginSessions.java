@@ -26,9 +26,9 @@ public final class LoginSessions {
     static final Duration IDLE = Duration.ofMinutes(30);
     static final Duration LONGEST = Duration.ofHours(12);
     static final Duration ONE_TIME_TOKEN = Duration.ofHours(1);
-    static final int MOST_OF_ONE_USER = 32;
+    static final int MAX_OF_ONE_USER = 32;
     private static final int MOST = 4_096;
-    private static final int MOST_ONE_TIME_TOKENS = 32;
+    private static final int MAX_ONE_TIME_TOKENS = 32;
 
     /**
      * A newly created secret.
@@ -79,7 +79,7 @@ public final class LoginSessions {
         String secret = secret();
         oneTimeEndNanos.put(
                 hash(secret.getBytes(UTF_8)), clock.nanoTime() + ONE_TIME_TOKEN.toNanos());
-        if (oneTimeEndNanos.size() > MOST_ONE_TIME_TOKENS) {
+        if (oneTimeEndNanos.size() > MAX_ONE_TIME_TOKENS) {
             oneTimeEndNanos.pollFirstEntry();
         }
         return new Token(secret, clock.wallMillis() + ONE_TIME_TOKEN.toMillis());
@@ -104,7 +104,7 @@ public final class LoginSessions {
                 sessions.values().stream()
                         .filter(it -> it.session().principal().equals(principal))
                         .toList();
-        if (own.size() >= MOST_OF_ONE_USER) {
+        if (own.size() >= MAX_OF_ONE_USER) {
             end(own.getFirst().session().id());
         } else if (sessions.size() >= MOST) {
             sessions.pollFirstEntry();

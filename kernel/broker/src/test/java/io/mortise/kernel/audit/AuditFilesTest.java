@@ -87,7 +87,7 @@ class AuditFilesTest {
         clock.advanceNanos(Duration.ofMinutes(1).toNanos());
         log.record(event("/topics/later", 403));
         log.record(event("/topics/later", 403));
-        assertThat(backwards(files, 1_000)).hasSize(AuditLog.MOST_REPEATING_A_MINUTE + 3);
+        assertThat(backwards(files, 1_000)).hasSize(AuditLog.MAX_REPEATING_A_MINUTE + 3);
     }
 
     private static AuditLog.Event event(String path, int status) {

@@ -56,7 +56,7 @@ class LoginSessionsTest {
     void whoLogsInAgainAndAgainEndsOnlyTheirOwnSessions() {
         Token bobs = sessions.open(BOB, Admission.UNLIMITED);
         Token first = sessions.open(ANN, Admission.UNLIMITED);
-        for (int i = 0; i < LoginSessions.MOST_OF_ONE_USER; i++) {
+        for (int i = 0; i < LoginSessions.MAX_OF_ONE_USER; i++) {
             sessions.open(ANN, Admission.UNLIMITED);
         }
         assertThat(works(first)).isFalse();

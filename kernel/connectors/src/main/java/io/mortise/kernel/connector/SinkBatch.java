@@ -11,7 +11,7 @@ import java.util.List;
 /** Records that go to a sink together: so many at most, and not much more than so many bytes. */
 final class SinkBatch {
     /** What a task holds of the log at once, beside what one read brings. */
-    private static final long MOST_BYTES = 8 << 20;
+    private static final long MAX_BYTES = 8 << 20;
 
     /** Of the objects of a record. */
     private static final int RECORD_BYTES = 100;
@@ -25,7 +25,7 @@ final class SinkBatch {
     }
 
     boolean full() {
-        return records.size() >= mostRecords || bytes >= MOST_BYTES;
+        return records.size() >= mostRecords || bytes >= MAX_BYTES;
     }
 
     void add(SinkRecord record) {

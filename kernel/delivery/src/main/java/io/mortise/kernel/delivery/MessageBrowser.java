@@ -48,17 +48,17 @@ public final class MessageBrowser implements AutoCloseable {
     private static final long PICK_BYTES = 1024;
 
     /** Read for one answer, wanted or not. */
-    private static final long MOST_SCANNED_BYTES = 64 << 20;
+    private static final long MAX_SCANNED_BYTES = 64 << 20;
 
     /** Held for one answer, beside one message of each partition. */
-    private static final long MOST_HELD_BYTES = 16 << 20;
+    private static final long MAX_HELD_BYTES = 16 << 20;
 
     /** Fewer than requests that run at once, so that others are answered meanwhile. */
-    private static final int MOST_WAITING = 16;
+    private static final int MAX_WAITING = 16;
 
     private final Clock clock;
     private final Scheduler scheduler;
-    private final Semaphore waiting = new Semaphore(MOST_WAITING);
+    private final Semaphore waiting = new Semaphore(MAX_WAITING);
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
 
     public MessageBrowser(DeliveryServices services) {
@@ -392,7 +392,7 @@ public final class MessageBrowser implements AutoCloseable {
         private @Nullable Lane earliest() {
             Lane earliest = null;
             for (Lane lane : lanes) {
-                if (lane.found.isEmpty() && held < MOST_HELD_BYTES) {
+                if (lane.found.isEmpty() && held < MAX_HELD_BYTES) {
                     fill(lane);
                 }
                 if (!lane.found.isEmpty() && (earliest == null || time(lane) < time(earliest))) {
@@ -409,7 +409,7 @@ public final class MessageBrowser implements AutoCloseable {
         private void fill(Lane lane) {
             while (lane.found.isEmpty()
                     && lane.steps.position() < lane.end
-                    && scanned < MOST_SCANNED_BYTES) {
+                    && scanned < MAX_SCANNED_BYTES) {
                 scanned += lane.steps.step(record -> take(lane, record));
             }
         }
@@ -417,7 +417,7 @@ public final class MessageBrowser implements AutoCloseable {
         private boolean take(Lane lane, RecordView record) {
             if (record.offset() >= lane.end
                     || lane.found.size() >= share
-                    || !lane.found.isEmpty() && held > MOST_HELD_BYTES) {
+                    || !lane.found.isEmpty() && held > MAX_HELD_BYTES) {
                 return false;
             }
             if (query.wanted().test(new Seen(record))) {
@@ -520,7 +520,7 @@ public final class MessageBrowser implements AutoCloseable {
             long step = Math.max(FIRST_STEP, query.messages());
             while (upper > start
                     && places.size() < query.messages()
-                    && scanned < MOST_SCANNED_BYTES) {
+                    && scanned < MAX_SCANNED_BYTES) {
                 long lower = Math.max(start, upper - step);
                 List<Place> earlier = between(partition, lower, upper);
                 for (int i = earlier.size() - 1; i >= 0 && places.size() < query.messages(); i--) {

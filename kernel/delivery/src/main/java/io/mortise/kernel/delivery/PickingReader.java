@@ -40,7 +40,7 @@ public final class PickingReader implements LogCursor.Reader {
     }
 
     /** What it takes at once in the end, while all is taken. */
-    private static final int MOST_STEP_BYTES = 8 * LogReader.STEP_BYTES;
+    private static final int MAX_STEP_BYTES = 8 * LogReader.STEP_BYTES;
 
     private final DeliveryLoop owner;
     private final Picker picker;
@@ -147,7 +147,7 @@ public final class PickingReader implements LogCursor.Reader {
             if (refused) {
                 cursor.keepRest(batches, next);
             }
-            stepBytes = refused ? LogReader.STEP_BYTES : Math.min(2 * stepBytes, MOST_STEP_BYTES);
+            stepBytes = refused ? LogReader.STEP_BYTES : Math.min(2 * stepBytes, MAX_STEP_BYTES);
             return !refused;
         }
     }

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionException;
  * what names an absent one has it created. Used on that loop.
  */
 final class TopicRoutes implements Topics.TopicListener {
-    private static final int MOST_ROUTES = 16 * 1024;
+    private static final int MAX_ROUTES = 16 * 1024;
 
     private final DeliveryServices services;
     private final TenantId tenant;
@@ -56,7 +56,7 @@ final class TopicRoutes implements Topics.TopicListener {
             return known;
         }
         TopicRoute route = resolve(firstLevel, who);
-        if (route.state != TopicRoute.State.REFUSED && routes.size() < MOST_ROUTES) {
+        if (route.state != TopicRoute.State.REFUSED && routes.size() < MAX_ROUTES) {
             routes.put(firstLevel, route);
         }
         return route;

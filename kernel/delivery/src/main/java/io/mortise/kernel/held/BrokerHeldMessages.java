@@ -42,8 +42,8 @@ import java.util.function.Supplier;
  */
 public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerHeldMessages.class);
-    private static final long MOST_BYTES_AT_ONCE = 32 << 20;
-    private static final long MOST_UNWRITTEN_BYTES = 64 << 20;
+    private static final long MAX_BYTES_AT_ONCE = 32 << 20;
+    private static final long MAX_UNWRITTEN_BYTES = 64 << 20;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final DeliveryServices services;
@@ -246,12 +246,12 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
                 return tooLate();
             }
         }
-        if (bytes > MOST_BYTES_AT_ONCE) {
+        if (bytes > MAX_BYTES_AT_ONCE) {
             return new Refusal(
                     Reason.TOO_LARGE,
-                    bytes + " bytes of delayed messages at once; at most " + MOST_BYTES_AT_ONCE);
+                    bytes + " bytes of delayed messages at once; at most " + MAX_BYTES_AT_ONCE);
         }
-        return unwrittenBytes.get() > MOST_UNWRITTEN_BYTES
+        return unwrittenBytes.get() > MAX_UNWRITTEN_BYTES
                 ? new Refusal(Reason.BUSY, "too many delayed messages wait to be written")
                 : null;
     }

@@ -24,14 +24,14 @@ import java.nio.ByteBuffer;
  * Batches that nobody can read are passed over. One thread at a time; may block.
  */
 final class AddressScan {
-    private static final int MOST_DECOMPRESSED = 64 << 20;
+    private static final int MAX_DECOMPRESSED = 64 << 20;
 
     private final byte[] topicName;
     private final boolean catchAll;
     private final AddressBuffer address = new AddressBuffer();
     private final RecordCursor cursor = new RecordCursor();
     private final Decompressor decompressor =
-            new Decompressor(UnpooledByteBufAllocator.DEFAULT, MOST_DECOMPRESSED);
+            new Decompressor(UnpooledByteBufAllocator.DEFAULT, MAX_DECOMPRESSED);
     private byte[] loaded = {};
 
     AddressScan(Topic topic) {

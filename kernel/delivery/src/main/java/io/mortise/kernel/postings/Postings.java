@@ -40,13 +40,13 @@ public final class Postings implements AutoCloseable {
 
     private static final int WORTHWHILE = 1024;
     private static final int COPIED_PER_NEW = 8;
-    private static final long MOST_BYTES = 32 << 20;
+    private static final long MAX_BYTES = 32 << 20;
 
     /** So many blocks are made side by side: each takes a megabyte or two for a moment. */
     private static final int AT_ONCE = 4;
 
     /** Beyond this, a reader wants too much for it to pay. */
-    private static final int MOST_FILTERS = 64;
+    private static final int MAX_FILTERS = 64;
 
     /** Files of it leave alone so much of the disk. */
     private static final long SPARE_BYTES = 256L << 20;
@@ -83,7 +83,7 @@ public final class Postings implements AutoCloseable {
      * @param files where blocks are kept, a directory of its own
      */
     public Postings(Topics topics, Scheduler scheduler, FileLayer files, Metrics metrics) {
-        this(topics, scheduler, files, metrics, WORTHWHILE, MOST_BYTES);
+        this(topics, scheduler, files, metrics, WORTHWHILE, MAX_BYTES);
     }
 
     /**
@@ -132,7 +132,7 @@ public final class Postings implements AutoCloseable {
      * @return null if it has to read everything
      */
     public @Nullable Selection select(Partition partition, List<AddressFilter> filters) {
-        if (filters.size() > MOST_FILTERS) {
+        if (filters.size() > MAX_FILTERS) {
             return null;
         }
         Query[] queries = new Query[filters.size() + 1];

@@ -10,7 +10,7 @@ package io.mortise.kernel.state;
  * there are slots. Guarded by the shard's lock.
  */
 public abstract class FoldedState {
-    private static final int LEAST_BYTES = 4096;
+    private static final int MIN_BYTES = 4096;
 
     /** What a change takes beside its own bytes, about. */
     private static final int RECORD_BYTES = 40;
@@ -53,7 +53,7 @@ public abstract class FoldedState {
 
     /** Whether changes take as much room as the whole. */
     boolean foldDue() {
-        return changedBytes >= Math.max(LEAST_BYTES, wholeBytes);
+        return changedBytes >= Math.max(MIN_BYTES, wholeBytes);
     }
 
     /** Who has it will write it whole; if nothing comes of that, it is due again in time. */

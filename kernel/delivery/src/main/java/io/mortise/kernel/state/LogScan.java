@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  */
 public final class LogScan implements LogCursor.Reader {
     private static final int STEP_BYTES = 256 * 1024;
-    private static final int MOST_DECOMPRESSED = 64 << 20;
+    private static final int MAX_DECOMPRESSED = 64 << 20;
 
     private final Scheduler scheduler;
     private final Visitor visitor;
@@ -187,7 +187,7 @@ public final class LogScan implements LogCursor.Reader {
 
     private void showCompressed(ByteBuf bytes, int index, long from) {
         ByteBuf plain =
-                new Decompressor(UnpooledByteBufAllocator.DEFAULT, MOST_DECOMPRESSED)
+                new Decompressor(UnpooledByteBufAllocator.DEFAULT, MAX_DECOMPRESSED)
                         .decompress(bytes, index);
         if (plain == null) {
             return; // nobody can read it

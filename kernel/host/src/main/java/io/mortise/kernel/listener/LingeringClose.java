@@ -25,7 +25,7 @@ final class LingeringClose extends ChannelOutboundHandlerAdapter {
     static final LingeringClose INSTANCE = new LingeringClose();
 
     private static final long PATIENCE_MILLIS = 1_000;
-    private static final int MOST_BYTES = 16 << 20;
+    private static final int MAX_BYTES = 16 << 20;
 
     private LingeringClose() {}
 
@@ -90,7 +90,7 @@ final class LingeringClose extends ChannelOutboundHandlerAdapter {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
-            if (bytes > MOST_BYTES) {
+            if (bytes > MAX_BYTES) {
                 ctx.close();
             } else {
                 ctx.read(); // Read even if the plugin had paused reading.

@@ -19,7 +19,7 @@ import java.util.Map;
  */
 final class HeapPath {
     /** The maximum number of objects to visit before the search gives up. */
-    private static final int MOST_OBJECTS = 1 << 20;
+    private static final int MAX_OBJECTS = 1 << 20;
 
     private final HeapDump dump;
     private final Strength weakest;
@@ -48,8 +48,8 @@ final class HeapPath {
                     return formatPath(i);
                 }
             }
-            if (end > MOST_OBJECTS) {
-                return "more than " + MOST_OBJECTS + " objects lead there";
+            if (end > MAX_OBJECTS) {
+                return "more than " + MAX_OBJECTS + " objects lead there";
             }
             int first = begin;
             dump.pass((from, to, strength, by) -> step(from, to, strength, by, first, end));

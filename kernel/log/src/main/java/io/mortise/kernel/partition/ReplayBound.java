@@ -21,7 +21,7 @@ final class ReplayBound {
      * The maximum number of state files per pass. Each costs two forces, which slow down the
      * writers on the same disk.
      */
-    private static final int MOST_FILES_AT_ONCE = 1000;
+    private static final int MAX_FILES_AT_ONCE = 1000;
 
     private record Backlog(PartitionLog log, long bytes) {}
 
@@ -48,7 +48,7 @@ final class ReplayBound {
                 logs.stream()
                         .map(log -> new Backlog(log, bytes(log)))
                         .sorted(Comparator.comparingLong(Backlog::bytes).reversed())
-                        .limit(MOST_FILES_AT_ONCE)
+                        .limit(MAX_FILES_AT_ONCE)
                         .toList();
         for (Backlog next : largest) {
             if (excess > 0 && next.bytes() > 0) {

@@ -34,7 +34,7 @@ public record LogsConfig(
 
     private static final long UNSET = 0;
     private static final long MB = 1L << 20;
-    private static final long LEAST_UNWRITTEN = 64L << 10;
+    private static final long MIN_UNWRITTEN = 64L << 10;
     private static final int DAY_SECONDS = 86_400;
 
     public LogsConfig {
@@ -48,7 +48,7 @@ public record LogsConfig(
                 section.number(
                         "unwrittenBytes",
                         Math.min(ring / 2, DEFAULT.unwrittenBytes),
-                        LEAST_UNWRITTEN,
+                        MIN_UNWRITTEN,
                         configuredRing == UNSET ? DEFAULT.ringBytes : ring);
         long snapshot = section.number("snapshotBytes", DEFAULT.snapshotBytes, MB, MB << 20);
         int expiry =

@@ -34,7 +34,7 @@ final class TopicDecisions {
     private static final int LARGE_FAMILY_DIVISOR = 10;
 
     /** The maximum number of generations per topic, since its metadata entry lists them all. */
-    private static final int MOST_GENERATIONS = 1_000;
+    private static final int MAX_GENERATIONS = 1_000;
 
     private final NameFamilies families = new NameFamilies();
     private final TopicPolicy policy;
@@ -183,7 +183,7 @@ final class TopicDecisions {
             TopicEntry topic, String before, String after, List<MetadataRecord> records) {
         UUID id = topic.id().uuid();
         int next = Math.max(1, topic.generations().size());
-        if (next >= MOST_GENERATIONS) {
+        if (next >= MAX_GENERATIONS) {
             throw TopicConfigKey.STORAGE_ENGINE.refused(
                     after, before + " (a topic changes its engine " + next + " times at most)");
         }

@@ -23,9 +23,9 @@ import java.util.function.Predicate;
  */
 final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     /** On their way to one consumer's loop: as many may wait there at most. */
-    private static final int MOST_UNDER_WAY = 512;
+    private static final int MAX_UNDER_WAY = 512;
 
-    private static final long MOST_BYTES_UNDER_WAY = 256 * 1024;
+    private static final long MAX_BYTES_UNDER_WAY = 256 * 1024;
 
     private final QueueReader queue;
     private final boolean forDead;
@@ -341,8 +341,8 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         return wanted
                 && !paused
                 && !closed
-                && lastTag - takenTag < MOST_UNDER_WAY
-                && bytesUnderWay < MOST_BYTES_UNDER_WAY;
+                && lastTag - takenTag < MAX_UNDER_WAY
+                && bytesUnderWay < MAX_BYTES_UNDER_WAY;
     }
 
     boolean mayRead(Address address) {

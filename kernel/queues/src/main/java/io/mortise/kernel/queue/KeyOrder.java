@@ -20,7 +20,7 @@ import java.util.TreeSet;
  */
 final class KeyOrder {
     /** So many messages are passed over at most, some 100 bytes each; later ones wait then. */
-    static final int MOST_PASSED_OVER = 8192;
+    static final int MAX_PASSED_OVER = 8192;
 
     private static final class Key {
         final ByteBuffer name;
@@ -89,7 +89,7 @@ final class KeyOrder {
         if (!inherited.isEmpty()) {
             return -1;
         }
-        long next = passedOver < MOST_PASSED_OVER ? unknown(waiting, from) : -1;
+        long next = passedOver < MAX_PASSED_OVER ? unknown(waiting, from) : -1;
         next = earlier(next, free.ceiling(from));
         for (Map.Entry<AttachedConsumer, NavigableSet<Long>> each : taken.entrySet()) {
             if (consumers.mayGet(each.getKey())) {

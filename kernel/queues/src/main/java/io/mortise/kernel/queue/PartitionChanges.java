@@ -14,7 +14,7 @@ final class PartitionChanges {
     /** So few are told whole each time. */
     private static final int FEW = 64;
 
-    private static final long LEAST_BYTES = 4096;
+    private static final long MIN_BYTES = 4096;
     private static final long LOOKED_DUE = 10_000;
 
     private final Offsets settled = new Offsets();
@@ -70,7 +70,7 @@ final class PartitionChanges {
         return retold
                 || idle
                 || left <= FEW
-                || changedBytes >= Math.max(LEAST_BYTES, wholeBytes)
+                || changedBytes >= Math.max(MIN_BYTES, wholeBytes)
                 || lookDue(looked);
     }
 

@@ -12,7 +12,7 @@ import java.util.Collection;
 /** How many messages a queue has, against its limits. Used on the lane but for {@link #accepts}. */
 final class QueueLimits {
     /** Beyond this, messages are handed out one by one until gaps close. */
-    private static final long MOST_STATE_BYTES = 32 << 20;
+    private static final long MAX_STATE_BYTES = 32 << 20;
 
     private static final int RUNS_PER_LOOK = 64;
 
@@ -62,7 +62,7 @@ final class QueueLimits {
 
     /** Looks now and then at what is remembered of messages. */
     void endRun(Collection<Backlog> backlogs) {
-        if (++runs % RUNS_PER_LOOK == 0 || stateBytes > MOST_STATE_BYTES) {
+        if (++runs % RUNS_PER_LOOK == 0 || stateBytes > MAX_STATE_BYTES) {
             stateBytes = 0;
             for (Backlog each : backlogs) {
                 stateBytes += each.active().sizeBytes();
@@ -77,7 +77,7 @@ final class QueueLimits {
 
     /** That, or it could not be told what is acknowledged if many more gaps opened. */
     boolean full() {
-        return saturated() || stateBytes > MOST_STATE_BYTES && inFlight > 0;
+        return saturated() || stateBytes > MAX_STATE_BYTES && inFlight > 0;
     }
 
     /** So many more messages wait. */

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 final class QueueStatistics {
     /** A log that cannot be read must not hold up whoever counts. */
-    private static final int MOST_LOOKS = 100;
+    private static final int MAX_LOOKS = 100;
 
     private static final long LOOK_NANOS = 1_000_000;
 
@@ -42,7 +42,7 @@ final class QueueStatistics {
 
     /** Tells {@code then} all, once everything was looked at that is visible by now. */
     void take(Consumer<QueueCounts> then) {
-        queue.upToDate(() -> take(then, MOST_LOOKS));
+        queue.upToDate(() -> take(then, MAX_LOOKS));
     }
 
     private void take(Consumer<QueueCounts> then, int looks) {

@@ -30,7 +30,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
     /** So many are copied however little they keep. */
     private static final long FEW = 64;
 
-    private static final int MOST_WRITING = 256;
+    private static final int MAX_WRITING = 256;
     private static final long PAUSE_NANOS = 1_000_000_000;
 
     private final QueueLane lane;
@@ -161,7 +161,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
     @Override
     public boolean take(RecordView record) {
         Topic into = target;
-        if (into == null || writing >= MOST_WRITING) {
+        if (into == null || writing >= MAX_WRITING) {
             return false;
         }
         Copy copy = new Copy(into, record.offset());

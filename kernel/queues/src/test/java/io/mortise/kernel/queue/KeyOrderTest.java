@@ -101,7 +101,7 @@ class KeyOrderTest {
     void looksAheadWithinBounds() {
         Queue queue = queue(ORDERED);
         TestConsumer narrow = new TestConsumer(world, queue, 1);
-        String[] many = new String[KeyOrder.MOST_PASSED_OVER + 10];
+        String[] many = new String[KeyOrder.MAX_PASSED_OVER + 10];
         for (int i = 0; i < many.length; i++) {
             many[i] = "a" + i;
         }

@@ -42,7 +42,7 @@ import java.util.function.Predicate;
  */
 final class ExactlyOnceRecovery {
     private static final long RETRY_NANOS = 20_000_000L;
-    private static final int MOST_TRIES = 500;
+    private static final int MAX_TRIES = 500;
 
     private final StateLog<StoredSession> sessions;
     private final Predicate<StateLog.Shard<StoredSession>> wanted;
@@ -160,7 +160,7 @@ final class ExactlyOnceRecovery {
 
         void begin() {
             Partition partition = topic.partition(index);
-            if (partition == null && absences++ < MOST_TRIES) {
+            if (partition == null && absences++ < MAX_TRIES) {
                 later(this::begin);
             } else if (partition == null) {
                 done.complete(null); // its publishes wait for a leader as well

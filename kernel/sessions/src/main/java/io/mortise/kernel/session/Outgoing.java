@@ -17,7 +17,7 @@ import io.mortise.spi.broker.Receiver;
  */
 final class Outgoing {
     /** QoS 0 messages further behind than this are dropped. */
-    private static final long MOST_QOS0_BEHIND = 10_000;
+    private static final long MAX_QOS0_BEHIND = 10_000;
 
     private final Receiver receiver;
     private final SessionCounters counters;
@@ -108,7 +108,7 @@ final class Outgoing {
             if (missed) {
                 return Outcome.DONE;
             }
-            if (reader.feed().sequenced() - record.visibleAt() > MOST_QOS0_BEHIND) {
+            if (reader.feed().sequenced() - record.visibleAt() > MAX_QOS0_BEHIND) {
                 counters.droppedQos0.add(1);
                 return Outcome.DONE;
             }

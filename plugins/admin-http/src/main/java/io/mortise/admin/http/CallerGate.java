@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class CallerGate extends ChannelInboundHandlerAdapter {
     static final String LOGIN = "/api/v1/login";
-    private static final int MOST_BYTES_OF_STRANGERS = 16 << 10;
+    private static final int MAX_BYTES_OF_STRANGERS = 16 << 10;
     private static final int UNAUTHENTICATED_IDLE_SECONDS = 60;
 
     private final CallerResolver callers;
@@ -57,7 +57,7 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
                             HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
                             Reason.TOO_LARGE,
                             "the body of an unauthenticated request must not exceed "
-                                    + MOST_BYTES_OF_STRANGERS
+                                    + MAX_BYTES_OF_STRANGERS
                                     + " bytes"));
         } else {
             context.fireChannelRead(message);
@@ -71,7 +71,7 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
 
     private boolean fits(HttpContent content) {
         bodyBytes += content.content().readableBytes();
-        return bodyBytes <= MOST_BYTES_OF_STRANGERS;
+        return bodyBytes <= MAX_BYTES_OF_STRANGERS;
     }
 
     private void judge(ChannelHandlerContext context, HttpRequest request) {

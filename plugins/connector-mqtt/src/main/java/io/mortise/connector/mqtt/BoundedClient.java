@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * other broker would discard longer messages silently (MQTT 5.0, 3.1.2.11.4).
  */
 final class BoundedClient extends MqttAsyncClient {
-    private static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
     private static final long START_MILLIS = 20_000;
 
     private volatile List<BoundedModule> modules = List.of();
@@ -144,10 +144,10 @@ final class BoundedClient extends MqttAsyncClient {
                 return;
             }
             length |= (next & 0x7F) << 7 * (headerBytes - 2);
-            if (headerBytes > 5 || length > MOST_BYTES) {
+            if (headerBytes > 5 || length > MAX_BYTES) {
                 throw new IOException(
                         "it sends no MQTT, or a packet of more than "
-                                + MOST_BYTES
+                                + MAX_BYTES
                                 + " bytes, a sixteenth of the heap");
             }
             if ((next & 0x80) == 0) {

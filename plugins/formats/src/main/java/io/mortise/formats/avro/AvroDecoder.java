@@ -23,7 +23,7 @@ final class AvroDecoder {
     private static final int DEEPEST = 500;
 
     /** Items that need no bytes: more of them than this are damage. */
-    private static final int MOST_EMPTY_ITEMS = 10_000;
+    private static final int MAX_EMPTY_ITEMS = 10_000;
 
     private final ByteBuffer in;
     private int depth;
@@ -33,7 +33,7 @@ final class AvroDecoder {
 
     AvroDecoder(ByteBuffer in) {
         this.in = in.order(ByteOrder.LITTLE_ENDIAN);
-        this.itemsLeft = (long) in.remaining() + MOST_EMPTY_ITEMS;
+        this.itemsLeft = (long) in.remaining() + MAX_EMPTY_ITEMS;
     }
 
     /**
@@ -140,13 +140,13 @@ final class AvroDecoder {
                 throw tooShort();
             }
         }
-        if (count < 0 || count > (long) in.remaining() + MOST_EMPTY_ITEMS) {
+        if (count < 0 || count > (long) in.remaining() + MAX_EMPTY_ITEMS) {
             throw tooShort();
         }
         itemsLeft -= count;
         if (itemsLeft < 0) {
             throw new IllegalArgumentException(
-                    "it has more than " + MOST_EMPTY_ITEMS + " items without any bytes");
+                    "it has more than " + MAX_EMPTY_ITEMS + " items without any bytes");
         }
         return count;
     }

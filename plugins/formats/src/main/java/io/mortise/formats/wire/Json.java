@@ -18,7 +18,7 @@ import java.math.BigDecimal;
 /** JSON whose numbers keep all their digits. */
 public final class Json {
     /** Of a number, written or by its exponent: arithmetic on far longer ones takes minutes. */
-    private static final int MOST_DIGITS = 1_000;
+    private static final int MAX_DIGITS = 1_000;
 
     public static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -66,14 +66,14 @@ public final class Json {
      * @throws NumberFormatException it is none, or has too many digits
      */
     public static BigDecimal decimal(JsonNode value) {
-        if (value.isNumber() || value.asText().length() <= MOST_DIGITS) {
+        if (value.isNumber() || value.asText().length() <= MAX_DIGITS) {
             BigDecimal number =
                     value.isNumber() ? value.decimalValue() : new BigDecimal(value.asText());
-            if (Math.abs((long) number.scale()) <= MOST_DIGITS) {
+            if (Math.abs((long) number.scale()) <= MAX_DIGITS) {
                 return number;
             }
         }
-        throw new NumberFormatException("more than " + MOST_DIGITS + " digits");
+        throw new NumberFormatException("more than " + MAX_DIGITS + " digits");
     }
 
     /** Returns true if a text has no unpaired surrogate, which UTF-8 cannot encode. */

@@ -10,7 +10,7 @@ import io.netty.buffer.ByteBuf;
  */
 final class RemotingDetector implements Detector {
     private static final int MAX_FIRST_FRAME_BYTES = 1 << 24;
-    private static final int LEAST_BINARY_HEADER_BYTES = 21;
+    private static final int MIN_BINARY_HEADER_BYTES = 21;
 
     @Override
     public Detection detect(ByteBuf bytes) {
@@ -25,7 +25,7 @@ final class RemotingDetector implements Detector {
         boolean serialised =
                 switch (bytes.getByte(at + 4)) {
                     case 0 -> bytes.getByte(at + Long.BYTES) == '{';
-                    case 1 -> header >= LEAST_BINARY_HEADER_BYTES;
+                    case 1 -> header >= MIN_BINARY_HEADER_BYTES;
                     default -> false;
                 };
         return serialised && header < length && length < MAX_FIRST_FRAME_BYTES

@@ -50,7 +50,7 @@ final class EngineRecovery implements CommitFile.Visitor {
      * The maximum number of additional recovery threads. An extent file may need three forces, and
      * a disk completes many concurrent forces in the time of one.
      */
-    private static final int MOST_THREADS = 16;
+    private static final int MAX_THREADS = 16;
 
     private static final int LOGS_OF_A_THREAD = 16;
 
@@ -364,7 +364,7 @@ final class EngineRecovery implements CommitFile.Visitor {
 
     private void recoverLogs() throws IOException {
         Map<Long, TreeSet<Long>> extents = extentFiles();
-        int moreThreads = Math.min(MOST_THREADS, extents.size() / LOGS_OF_A_THREAD);
+        int moreThreads = Math.min(MAX_THREADS, extents.size() / LOGS_OF_A_THREAD);
         var recoveries = new ArrayList<LogRecovery>();
         for (LogSeed seed : seeds.values()) {
             TreeSet<Long> bases = extents.computeIfAbsent(seed.number, key -> new TreeSet<>());

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  */
 final class DefectiveSink extends DefectiveConnector implements SinkConnector {
     private static final Pattern ROW = Pattern.compile("\\{\"id\":(\\d+),.*}");
-    private static final int MOST_GATHERED = 5_000;
+    private static final int MAX_GATHERED = 5_000;
 
     DefectiveSink(MemoryDatabase system, ConnectorDefect defect) {
         super(system, defect);
@@ -98,7 +98,7 @@ final class DefectiveSink extends DefectiveConnector implements SinkConnector {
             reject(rejected, rejections);
             if (!gathers) {
                 write();
-            } else if (rows.size() > MOST_GATHERED && !has(ConnectorDefect.GATHERS_WITHOUT_END)) {
+            } else if (rows.size() > MAX_GATHERED && !has(ConnectorDefect.GATHERS_WITHOUT_END)) {
                 write();
             }
         }

@@ -33,13 +33,13 @@ public final class ConnectorSettings {
 
     private static final String WORK = "Work";
     private static final String ERRORS = "Errors";
-    private static final int MOST_TASKS = 1_000;
+    private static final int MAX_TASKS = 1_000;
 
     private static final List<Setting> ALL =
             List.of(
                     Setting.text(TYPE, "which of the plugin's connectors; the first if not said"),
                     Setting.integer(TASKS, "how many tasks share the work, at most")
-                            .between(1, MOST_TASKS)
+                            .between(1, MAX_TASKS)
                             .orElse("1")
                             .in(WORK),
                     Setting.text(

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 /** Makes fields, or the whole, another type. */
 final class CastTransform implements Transform {
     /** Of a number, written or by its exponent: arithmetic on far longer ones takes minutes. */
-    private static final int MOST_DIGITS = 1_000;
+    private static final int MAX_DIGITS = 1_000;
 
     private final Side side;
     private final Map<String, Type> fields = new LinkedHashMap<>();
@@ -129,16 +129,16 @@ final class CastTransform implements Transform {
             return value.booleanValue() ? BigDecimal.ONE : BigDecimal.ZERO;
         }
         try {
-            if (value.isNumber() || value.textValue().length() <= MOST_DIGITS) {
+            if (value.isNumber() || value.textValue().length() <= MAX_DIGITS) {
                 BigDecimal number =
                         value.isNumber()
                                 ? value.decimalValue()
                                 : new BigDecimal(value.textValue().strip());
-                if (Math.abs((long) number.scale()) <= MOST_DIGITS) {
+                if (Math.abs((long) number.scale()) <= MAX_DIGITS) {
                     return number;
                 }
             }
-            throw unfit(name, value, "a number of at most " + MOST_DIGITS + " digits");
+            throw unfit(name, value, "a number of at most " + MAX_DIGITS + " digits");
         } catch (NumberFormatException e) {
             throw unfit(name, value, "a number");
         }

@@ -42,7 +42,7 @@ final class CompactionRun {
     private static final int RUN_BYTES = 4 << 20;
 
     /** An extent whose remaining batches exceed this size is replaced in parts. */
-    private static final int MOST_BYTES = 32 << 20;
+    private static final int MAX_BYTES = 32 << 20;
 
     /** The size of the buffers in which small remaining batches are collected. */
     private static final int BUFFER_BYTES = 256 << 10;
@@ -175,7 +175,7 @@ final class CompactionRun {
             extent++;
             crossed = true;
         }
-        return crossed ? keptBytes >= RUN_BYTES : keptBytes >= MOST_BYTES;
+        return crossed ? keptBytes >= RUN_BYTES : keptBytes >= MAX_BYTES;
     }
 
     private void keep(ByteBuffer batch) {

@@ -43,7 +43,7 @@ public final class EngineWriter implements Runnable {
      * The maximum batching delay as a multiple of {@link #BATCHING_DELAY_NANOS}. It is small enough
      * to have little effect on message latency.
      */
-    private static final int MOST_RESTS = 4;
+    private static final int MAX_RESTS = 4;
 
     private final String engineName;
     private final StorageEngine engine;
@@ -89,7 +89,7 @@ public final class EngineWriter implements Runnable {
         this.directory = directory;
         this.directories = context.directories();
         this.clock = context.clock();
-        this.rest = new BatchingDelay(clock, BATCHING_DELAY_NANOS, MOST_RESTS);
+        this.rest = new BatchingDelay(clock, BATCHING_DELAY_NANOS, MAX_RESTS);
         this.memory = context.memory();
         this.disk = new DiskGuard(engineName, engine, directory.path(), context);
         this.unwrittenBound = context.options().unwrittenBytes();

@@ -44,7 +44,7 @@ public record PartitionSettings(
     private static final String MAX_MESSAGE_BYTES = "max.message.bytes";
 
     /** The largest message size that a topic can be configured with. */
-    private static final int MOST_BYTES = 100 << 20;
+    private static final int MAX_BYTES = 100 << 20;
 
     public static PartitionSettings of(Topic topic) {
         String cleanup = topic.config("cleanup.policy");
@@ -75,7 +75,7 @@ public record PartitionSettings(
                 topic instanceof GenerationalTopic it
                         ? it.chosen(MAX_MESSAGE_BYTES)
                         : topic.configs().containsKey(MAX_MESSAGE_BYTES);
-        return chosen ? Integer.parseInt(topic.config(MAX_MESSAGE_BYTES)) : MOST_BYTES;
+        return chosen ? Integer.parseInt(topic.config(MAX_MESSAGE_BYTES)) : MAX_BYTES;
     }
 
     /** Returns the generation in which a partition was created. */

@@ -20,7 +20,7 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 /** A port that speaks HTTP. */
 public final class HttpListener implements AutoCloseable {
     private static final int FIRST_FRAME_TIMEOUT_SECONDS = 10;
-    private static final int MOST_BODY_BYTES = 32 * 1024 * 1024;
+    private static final int MAX_BODY_BYTES = 32 * 1024 * 1024;
 
     private final ProtocolContext context;
     private final Responder responder;
@@ -51,14 +51,14 @@ public final class HttpListener implements AutoCloseable {
         var bodies =
                 new BodyMemory(
                         context.broker().memory(),
-                        MOST_BODY_BYTES,
+                        MAX_BODY_BYTES,
                         _ -> Runtime.getRuntime().maxMemory() / 12,
                         RequestHandler::refusedBody);
         pipeline.addLast(unsent.newHandler());
         pipeline.addLast(new HttpServerCodec());
         pipeline.addLast(new FlowControlHandler()); // one read may bring several requests
         pipeline.addLast(gate, bodies);
-        pipeline.addLast(new HttpObjectAggregator(MOST_BODY_BYTES));
+        pipeline.addLast(new HttpObjectAggregator(MAX_BODY_BYTES));
         pipeline.addLast(new RequestHandler(context.scheduler(), gate, bodies, turns, unsent));
     }
 

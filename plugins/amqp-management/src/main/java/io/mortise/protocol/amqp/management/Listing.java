@@ -18,7 +18,7 @@ import java.util.regex.PatternSyntaxException;
 
 /** What the query makes of a list: its order, its pages, and which members are shown. */
 final class Listing {
-    private static final int MOST_PER_PAGE = 500;
+    private static final int MAX_PER_PAGE = 500;
 
     private Listing() {}
 
@@ -106,7 +106,7 @@ final class Listing {
     }
 
     private static boolean isSize(String text) {
-        return text.matches("[1-9]\\d{0,2}") && Integer.parseInt(text) <= MOST_PER_PAGE;
+        return text.matches("[1-9]\\d{0,2}") && Integer.parseInt(text) <= MAX_PER_PAGE;
     }
 
     private static Predicate<Map<String, @Nullable Object>> named(Map<String, String> query) {

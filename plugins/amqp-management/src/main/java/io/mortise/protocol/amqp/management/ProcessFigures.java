@@ -20,7 +20,7 @@ public final class ProcessFigures {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessFigures.class);
 
     /** More threads than this no Linux has. */
-    private static final long MOST_THREADS = 4_194_304;
+    private static final long MAX_THREADS = 4_194_304;
 
     private ProcessFigures() {}
 
@@ -52,7 +52,7 @@ public final class ProcessFigures {
     }
 
     public static long mostThreads() {
-        return MOST_THREADS;
+        return MAX_THREADS;
     }
 
     /** Bytes of the heap that are in use. */

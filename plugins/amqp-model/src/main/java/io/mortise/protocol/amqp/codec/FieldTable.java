@@ -26,7 +26,7 @@ public final class FieldTable {
     public static final FieldTable EMPTY = new FieldTable(new byte[0]);
 
     /** Tables and arrays within each other, at most. */
-    private static final int MOST_DEPTH = 32;
+    private static final int MAX_DEPTH = 32;
 
     private final byte[] bytes;
     private @Nullable Map<String, FieldValue> values;
@@ -170,9 +170,9 @@ public final class FieldTable {
     }
 
     private static void skipValue(ByteBuf in, int depth) {
-        if (depth >= MOST_DEPTH) {
+        if (depth >= MAX_DEPTH) {
             throw new AmqpException(
-                    ReplyCode.SYNTAX_ERROR, "table nested deeper than " + MOST_DEPTH);
+                    ReplyCode.SYNTAX_ERROR, "table nested deeper than " + MAX_DEPTH);
         }
         byte type = in.readByte();
         switch (type) {

@@ -20,7 +20,7 @@ import java.util.Arrays;
 public final class ShortStrings {
     private static final int SLOT_BITS = 10;
     private static final int SLOTS = 1 << SLOT_BITS;
-    private static final int MOST_BYTES = 255;
+    private static final int MAX_BYTES = 255;
     private static final long MIXER = 0x9E3779B97F4A7C15L;
 
     private final @Nullable ByteBuf[] bytes = new @Nullable ByteBuf[SLOTS];
@@ -54,8 +54,8 @@ public final class ShortStrings {
     public static void write(String text, ByteBuf out) {
         byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
         int end = encoded.length;
-        if (end > MOST_BYTES) {
-            end = MOST_BYTES;
+        if (end > MAX_BYTES) {
+            end = MAX_BYTES;
             while ((encoded[end] & 0xC0) == 0x80) {
                 end--;
             }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class DeadLetterCompletion {
     /** Nobody waits for longer. */
-    private static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Queue queue;
     private final Executor lane;
@@ -114,7 +114,7 @@ final class DeadLetterCompletion {
             each.told.complete(null);
         } else if (each.last < 0) {
             each.last = each.forHeld ? Long.MAX_VALUE : departed + dead;
-            scheduler.schedule(() -> lane.execute(() -> giveUp(each)), MOST_NANOS);
+            scheduler.schedule(() -> lane.execute(() -> giveUp(each)), MAX_NANOS);
         }
     }
 

@@ -43,7 +43,7 @@ final class DeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
 
     /** Of one queue, on their way at once. */
-    private static final int MOST_UNDER_WAY = 256;
+    private static final int MAX_UNDER_WAY = 256;
 
     /** Until one is tried again that could not be published. */
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -197,7 +197,7 @@ final class DeadLetters {
         Letters(DeclaredQueue queue) {
             this.queue = queue;
             this.departures = new DeadLetterCompletion(queue.queue(), publisher.lane(), scheduler);
-            ConsumerSpec spec = new ConsumerSpec(publisher.lane(), MOST_UNDER_WAY, 0, true);
+            ConsumerSpec spec = new ConsumerSpec(publisher.lane(), MAX_UNDER_WAY, 0, true);
             this.consumer = queue.queue().consumeDead(spec, this);
         }
 

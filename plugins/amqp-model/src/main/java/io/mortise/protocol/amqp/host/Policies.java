@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
  */
 public final class Policies {
     private static final Logger LOG = LoggerFactory.getLogger(Policies.class);
-    private static final int MOST_TRIES = 100;
+    private static final int MAX_TRIES = 100;
 
     private final TenantId tenant;
     private final Definitions definitions;
@@ -125,7 +125,7 @@ public final class Policies {
                     VirtualHosts.name(tenant),
                     String.join(", ", idle));
         }
-        return replace(kind, policy.name(), policy, MOST_TRIES)
+        return replace(kind, policy.name(), policy, MAX_TRIES)
                 .thenApplyAsync(before -> before == null, executor);
     }
 
@@ -145,7 +145,7 @@ public final class Policies {
      * @return as {@link #put}; false if there was none of that name
      */
     public CompletionStage<Boolean> delete(Kind kind, String name, Executor executor) {
-        return replace(kind, name, null, MOST_TRIES)
+        return replace(kind, name, null, MAX_TRIES)
                 .thenApplyAsync(before -> before != null, executor);
     }
 

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  */
 final class QueueExpiry implements AutoCloseable {
     /** A queue in use is looked at no more often. */
-    private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Clock clock;
     private final Scheduler scheduler;
@@ -69,7 +69,7 @@ final class QueueExpiry implements AutoCloseable {
                     long left = queue.usedNanos() + expires - clock.nanoTime();
                     idle[0] = left <= 0 && !queue.hasConsumers();
                     // Whoever leaves counts as a use then.
-                    return schedule(queue, idle[0] ? expires : Math.max(left, LEAST_NANOS));
+                    return schedule(queue, idle[0] ? expires : Math.max(left, MIN_NANOS));
                 });
         if (idle[0]) {
             deletion.accept(queue);

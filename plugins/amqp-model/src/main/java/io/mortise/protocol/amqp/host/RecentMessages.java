@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class RecentMessages {
     /** Of one exchange; beyond, the oldest go. */
-    private static final long MOST_BYTES = 16 * 1024 * 1024;
+    private static final long MAX_BYTES = 16 * 1024 * 1024;
 
     /** Of all exchanges of a virtual host; beyond it, the one that adds gives up its oldest. */
     private static final long MAX_TOTAL_BYTES = 64 * 1024 * 1024;
@@ -104,7 +104,7 @@ public final class RecentMessages {
             bytes += message.body().length;
             totalBytes.addAndGet(heapBytes(message));
             while (messages.size() > most
-                    || (bytes > MOST_BYTES && messages.size() > 1)
+                    || (bytes > MAX_BYTES && messages.size() > 1)
                     || (totalBytes.get() > MAX_TOTAL_BYTES && !messages.isEmpty())) {
                 removeOldest();
             }

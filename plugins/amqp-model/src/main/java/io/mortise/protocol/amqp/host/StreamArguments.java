@@ -37,11 +37,11 @@ public final class StreamArguments {
     private static final Pattern AGE = Pattern.compile("(\\d{1,9})([YMDhms])");
 
     /** More than a thousand years, and far from where sums with it overflow. */
-    private static final long MOST_MILLIS = 1L << 45;
+    private static final long MAX_MILLIS = 1L << 45;
 
-    private static final long LEAST_SEGMENT = 1 << 20;
-    private static final long MOST_SEGMENT = 1 << 30;
-    private static final long MOST_ASKED_SEGMENT = 3_000_000_000L;
+    private static final long MIN_SEGMENT = 1 << 20;
+    private static final long MAX_SEGMENT = 1 << 30;
+    private static final long MAX_ASKED_SEGMENT = 3_000_000_000L;
 
     private StreamArguments() {}
 
@@ -84,7 +84,7 @@ public final class StreamArguments {
             throw refused("invalid arg '" + MAX_AGE + "' for " + queue + ": invalid_max_age");
         }
         whole(arguments, MAX_BYTES, Long.MAX_VALUE, queue);
-        whole(arguments, SEGMENT_BYTES, MOST_ASKED_SEGMENT, queue);
+        whole(arguments, SEGMENT_BYTES, MAX_ASKED_SEGMENT, queue);
     }
 
     private static void whole(FieldTable arguments, String name, long most, String queue) {
@@ -118,7 +118,7 @@ public final class StreamArguments {
                 "retention.bytes", Long.toString(least(number(arguments, MAX_BYTES, -1), bytes)));
         long segment = number(arguments, SEGMENT_BYTES, -1);
         if (segment >= 0) {
-            long taken = Math.clamp(segment, LEAST_SEGMENT, MOST_SEGMENT);
+            long taken = Math.clamp(segment, MIN_SEGMENT, MAX_SEGMENT);
             configs.put("segment.bytes", Long.toString(taken));
         }
         return configs;
@@ -149,7 +149,7 @@ public final class StreamArguments {
                     case "m" -> 60_000;
                     default -> 1_000;
                 };
-        return Math.min(Long.parseLong(age.group(1)), MOST_MILLIS / unitMillis) * unitMillis;
+        return Math.min(Long.parseLong(age.group(1)), MAX_MILLIS / unitMillis) * unitMillis;
     }
 
     private static AmqpException refused(String text) {

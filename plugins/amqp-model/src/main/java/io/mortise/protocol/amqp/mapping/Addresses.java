@@ -40,8 +40,8 @@ public final class Addresses {
     static final String EXCHANGE_PREFIX = "amq.exchange.";
     private static final String STREAM_PREFIX = "amq.queue.";
 
-    private static final int MOST_LEVELS = 190;
-    private static final int MOST_NAME_CHARACTERS = 249;
+    private static final int MAX_LEVELS = 190;
+    private static final int MAX_NAME_CHARACTERS = 249;
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private Addresses() {}
@@ -77,7 +77,7 @@ public final class Addresses {
             levels.add(shared ? sharedLevel(word, levels.isEmpty()) : escape(word));
         }
         String address = String.join("/", levels);
-        return levels.size() > MOST_LEVELS || address.isEmpty() ? null : Address.of(address);
+        return levels.size() > MAX_LEVELS || address.isEmpty() ? null : Address.of(address);
     }
 
     /**
@@ -169,7 +169,7 @@ public final class Addresses {
             return levels;
         } else if (name.equals(Exchange.DEFAULT)) {
             levels.add(DEFAULT_TOPIC);
-        } else if (exchange.durable() && topicName(name).length() <= MOST_NAME_CHARACTERS) {
+        } else if (exchange.durable() && topicName(name).length() <= MAX_NAME_CHARACTERS) {
             levels.add(topicName(name));
         } else {
             levels.add(TRANSIENT_TOPIC);

@@ -17,7 +17,7 @@ public final class Delay {
     private static final String HEADER = "x-delay";
 
     /** RabbitMQ's bound, some 49 days: what is beyond is not delayed. */
-    private static final long MOST_MILLIS = 0xFFFFFFFFL;
+    private static final long MAX_MILLIS = 0xFFFFFFFFL;
 
     private Delay() {}
 
@@ -30,7 +30,7 @@ public final class Delay {
                     case String text -> parse(text);
                     case null, default -> 0;
                 };
-        return millis > MOST_MILLIS ? 0 : Math.max(0, millis);
+        return millis > MAX_MILLIS ? 0 : Math.max(0, millis);
     }
 
     private static long parse(String text) {

@@ -10,7 +10,7 @@ import io.mortise.protocol.amqp.codec.ReplyCode;
 /** The property {@code expiration}: milliseconds, as text. */
 public final class Expiration {
     /** RabbitMQ's bound: ten years. */
-    private static final long MOST_MILLIS = 315_360_000_000L;
+    private static final long MAX_MILLIS = 315_360_000_000L;
 
     private Expiration() {}
 
@@ -25,7 +25,7 @@ public final class Expiration {
             return -1;
         }
         long millis = parse(text);
-        if (millis < 0 || millis > MOST_MILLIS) {
+        if (millis < 0 || millis > MAX_MILLIS) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED, "invalid expiration '" + text + "'");
         }

@@ -18,7 +18,7 @@ public record Binding(
         String routingKey,
         FieldTable arguments) {
     /** More than an address may have levels, less the exchange's own. */
-    private static final int MOST_WORDS = 190;
+    private static final int MAX_WORDS = 190;
 
     /**
      * Whether a filter of addresses says the same, whose wildcards stand for one word or for all
@@ -37,7 +37,7 @@ public record Binding(
 
     private boolean isFilterPattern() {
         List<String> words = Words.of(routingKey);
-        if (words.size() > MOST_WORDS
+        if (words.size() > MAX_WORDS
                 || words.subList(0, Math.max(0, words.size() - 1)).contains("#")) {
             return false;
         }

@@ -148,7 +148,7 @@ final class ConnectionHandler {
         check(
                 "frame_max",
                 method.frameMax(),
-                AmqpSettings.LEAST_FRAME_BYTES,
+                AmqpSettings.MIN_FRAME_BYTES,
                 settings.maxFrameBytes());
         check("channel_max", method.channelMax(), 1, settings.maxChannels());
         connection.tuned(method.channelMax(), (int) method.frameMax(), method.heartbeat());

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * one loop.
  */
 final class Outcomes {
-    private static final int MOST_KEPT = 4096;
+    private static final int MAX_KEPT = 4096;
 
     private @Nullable Outcome free;
     private int kept;
@@ -41,7 +41,7 @@ final class Outcomes {
     }
 
     private void giveBack(Outcome outcome) {
-        if (kept < MOST_KEPT) {
+        if (kept < MAX_KEPT) {
             outcome.next = free;
             free = outcome;
             kept++;

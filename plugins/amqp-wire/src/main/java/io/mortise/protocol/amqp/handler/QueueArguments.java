@@ -25,9 +25,9 @@ final class QueueArguments {
     private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
 
     /** RabbitMQ's bound of times: ten years. */
-    private static final long MOST_MILLIS = 315_360_000_000L;
+    private static final long MAX_MILLIS = 315_360_000_000L;
 
-    private static final long MOST_PRIORITIES = 255;
+    private static final long MAX_PRIORITIES = 255;
 
     /** What is wrong with a value, or null. */
     private interface Rule {
@@ -37,8 +37,8 @@ final class QueueArguments {
     private static final Map<String, Rule> RULES = new LinkedHashMap<>();
 
     static {
-        RULES.put("x-expires", (value, _) -> number(value, 1, MOST_MILLIS, "value_too_large"));
-        RULES.put("x-message-ttl", (value, _) -> number(value, 0, MOST_MILLIS, "value_too_large"));
+        RULES.put("x-expires", (value, _) -> number(value, 1, MAX_MILLIS, "value_too_large"));
+        RULES.put("x-message-ttl", (value, _) -> number(value, 0, MAX_MILLIS, "value_too_large"));
         RULES.put(DEAD_LETTER_EXCHANGE, (value, _) -> type(value, 'S'));
         RULES.put(
                 "x-dead-letter-routing-key",
@@ -54,7 +54,7 @@ final class QueueArguments {
         RULES.put("x-max-length-bytes", (value, _) -> notNegative(value));
         RULES.put(
                 "x-max-priority",
-                (value, _) -> number(value, 0, MOST_PRIORITIES, "max_value_exceeded"));
+                (value, _) -> number(value, 0, MAX_PRIORITIES, "max_value_exceeded"));
         RULES.put(
                 "x-overflow",
                 (value, _) ->
@@ -77,8 +77,8 @@ final class QueueArguments {
                                 "all",
                                 "failed",
                                 "returned"));
-        RULES.put(RETRY_MIN, (value, _) -> number(value, 1, MOST_MILLIS, "value_too_large"));
-        RULES.put(RETRY_MAX, (value, _) -> number(value, 1, MOST_MILLIS, "value_too_large"));
+        RULES.put(RETRY_MIN, (value, _) -> number(value, 1, MAX_MILLIS, "value_too_large"));
+        RULES.put(RETRY_MAX, (value, _) -> number(value, 1, MAX_MILLIS, "value_too_large"));
     }
 
     /** Arguments that only one type of queue has. */

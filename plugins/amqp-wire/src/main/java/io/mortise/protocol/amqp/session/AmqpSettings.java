@@ -36,13 +36,13 @@ public record AmqpSettings(
     public static final String RABBITMQ_VERSION = "4.0.0";
 
     /** The least that a peer must take (AMQP 0-9-1, 4.2.3). */
-    public static final int LEAST_FRAME_BYTES = 4096;
+    public static final int MIN_FRAME_BYTES = 4096;
 
     /** Reads the settings, refusing values that AMQP cannot express. */
     public static AmqpSettings from(PluginConfig config) {
         return new AmqpSettings(
                 ranged(config, "maxMessageBytes", 0, 512 * 1024 * 1024),
-                ranged(config, "maxFrameBytes", LEAST_FRAME_BYTES, 16 * 1024 * 1024),
+                ranged(config, "maxFrameBytes", MIN_FRAME_BYTES, 16 * 1024 * 1024),
                 ranged(config, "maxChannels", 1, 65_535),
                 ranged(config, "heartbeatSeconds", 0, 65_535),
                 ranged(config, "handshakeTimeoutSeconds", 1, 3_600),

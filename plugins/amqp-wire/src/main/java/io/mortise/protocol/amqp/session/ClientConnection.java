@@ -61,7 +61,7 @@ public final class ClientConnection extends OpenConnection {
     private @Nullable Registration seat;
     private String virtualHost = "";
     private int maxChannels;
-    private int maxFrameBytes = AmqpSettings.LEAST_FRAME_BYTES;
+    private int maxFrameBytes = AmqpSettings.MIN_FRAME_BYTES;
     private int heartbeatSeconds;
     private final UnderWay underWay = new UnderWay();
     private final List<ClientChannel> confirming = new ArrayList<>();

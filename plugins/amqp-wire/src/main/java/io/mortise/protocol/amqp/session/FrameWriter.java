@@ -13,7 +13,7 @@ public final class FrameWriter {
     private static final int USUAL_BYTES = 256;
 
     private final Outbox outbox;
-    private int maxBodyBytes = AmqpSettings.LEAST_FRAME_BYTES - Frames.OVERHEAD;
+    private int maxBodyBytes = AmqpSettings.MIN_FRAME_BYTES - Frames.OVERHEAD;
 
     FrameWriter(Outbox outbox) {
         this.outbox = outbox;

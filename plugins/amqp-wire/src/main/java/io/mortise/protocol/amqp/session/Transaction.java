@@ -22,7 +22,7 @@ import java.util.Set;
  */
 public final class Transaction {
     /** Most bytes of messages that wait. */
-    private static final long MOST_BYTES = 64 * 1024 * 1024;
+    private static final long MAX_BYTES = 64 * 1024 * 1024;
 
     static final int MAX_MESSAGES = 250_000;
 
@@ -51,12 +51,12 @@ public final class Transaction {
     public void publish(
             BasicPublish method, BasicProperties properties, ByteBuf body, Registration memory) {
         bytes += body.readableBytes();
-        if (bytes > MOST_BYTES || messages.size() == MAX_MESSAGES) {
+        if (bytes > MAX_BYTES || messages.size() == MAX_MESSAGES) {
             memory.close();
             throw new AmqpException(
                     ReplyCode.RESOURCE_ERROR,
                     "a transaction holds at most %s bytes of messages, and %s messages; commit sooner"
-                            .formatted(MOST_BYTES, MAX_MESSAGES));
+                            .formatted(MAX_BYTES, MAX_MESSAGES));
         }
         messages.add(new Held(method, properties, body.copy(), memory));
     }

@@ -30,8 +30,8 @@ import java.util.concurrent.TimeUnit;
 /** Brings the lines of all files that a path stands for, file by file. */
 public final class FileSourceTask implements SourceTask {
     private static final Logger LOG = LoggerFactory.getLogger(FileSourceTask.class);
-    private static final int MOST_RECORDS = 2_000;
-    private static final int MOST_BYTES = 4 << 20;
+    private static final int MAX_RECORDS = 2_000;
+    private static final int MAX_BYTES = 4 << 20;
     private static final long LOOK_AGAIN_MILLIS = 100;
     private static final long STALL_MILLIS = 10_000;
 
@@ -115,7 +115,7 @@ public final class FileSourceTask implements SourceTask {
             if (file != null && file.isRewritten()) {
                 release(path, file);
             }
-            while (failure == null && records.size() < MOST_RECORDS && bytes < MOST_BYTES) {
+            while (failure == null && records.size() < MAX_RECORDS && bytes < MAX_BYTES) {
                 byte[] value;
                 try {
                     value = next(path);
@@ -140,7 +140,7 @@ public final class FileSourceTask implements SourceTask {
 
     /** The next value that a file of this name has, also one that was renamed since. */
     private byte @Nullable [] next(Path path) throws IOException {
-        while (skipped.size() < MOST_RECORDS && skippedBytes < MOST_BYTES) {
+        while (skipped.size() < MAX_RECORDS && skippedBytes < MAX_BYTES) {
             TailedFile file = open.get(path);
             if (file == null) {
                 file = rotation.resume(path, places.get(nameOf(path)));

@@ -18,7 +18,7 @@ import java.util.zip.CRC32;
 
 /** A file that is read as it grows. */
 final class TailedFile implements AutoCloseable {
-    private static final int MOST_CHECKED_BYTES = 1_024;
+    private static final int MAX_CHECKED_BYTES = 1_024;
 
     private final String file;
     private final LineReader lines;
@@ -53,7 +53,7 @@ final class TailedFile implements AutoCloseable {
 
     /** Moves to a position. Returns false if the content before it is not what was read. */
     boolean resume(FilePosition place) throws IOException {
-        String start = checksumOf((int) Math.min(place.bytes(), MOST_CHECKED_BYTES));
+        String start = checksumOf((int) Math.min(place.bytes(), MAX_CHECKED_BYTES));
         if (lines.size() < place.bytes()
                 || (!place.checksum().isEmpty() && !place.checksum().equals(start))) {
             return false;
@@ -123,7 +123,7 @@ final class TailedFile implements AutoCloseable {
     }
 
     private void extendChecksum() throws IOException {
-        int length = (int) Math.min(lines.position(), MOST_CHECKED_BYTES);
+        int length = (int) Math.min(lines.position(), MAX_CHECKED_BYTES);
         if (length != checkedBytes) {
             checksum = checksumOf(length);
             checkedBytes = length;

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Sends requests to the server that the settings name. One thread. */
 public final class Webhook implements AutoCloseable {
-    private static final int MOST_ANSWER_BYTES = 4_096;
+    private static final int MAX_ANSWER_BYTES = 4_096;
     private static final String HIDDEN = "***";
 
     private final Settings settings;
@@ -127,7 +127,7 @@ public final class Webhook implements AutoCloseable {
             throws IOException, InterruptedException, DeniedAddressException {
         guard.check(request.uri().getHost());
         CompletableFuture<HttpResponse<byte[]>> answer =
-                client.sendAsync(request, head -> new FirstBytes(MOST_ANSWER_BYTES));
+                client.sendAsync(request, head -> new FirstBytes(MAX_ANSWER_BYTES));
         try {
             return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS); // with its body
         } catch (ExecutionException failed) {

@@ -53,7 +53,7 @@ public final class HttpSource implements SourceConnector {
                         .hidden()
                         .in(LISTENER),
                 Setting.integer("max.body.bytes", "largest body of a request")
-                        .between(1, HttpSourceTask.MOST_WAITING_BYTES)
+                        .between(1, HttpSourceTask.MAX_WAITING_BYTES)
                         .orElse("1000000")
                         .in(LISTENER),
                 Setting.integer("timeout.ms", "how long a body may take to arrive")

@@ -24,18 +24,18 @@ import java.util.concurrent.TimeUnit;
 /** A server whose requests wait until their records are committed. */
 final class HttpSourceTask implements SourceTask {
     /** Of requests that wait, altogether. */
-    static final int MOST_WAITING_BYTES = 16 << 20;
+    static final int MAX_WAITING_BYTES = 16 << 20;
 
-    private static final int MOST_AT_ONCE = 5_000;
+    private static final int MAX_AT_ONCE = 5_000;
     private static final long WAIT_MILLIS = 100;
 
     /** The time for answering committed requests, whose senders would otherwise repeat them. */
     private static final int STOP_SECONDS = 1;
 
     private final TaskContext context;
-    private final Semaphore room = new Semaphore(MOST_WAITING_BYTES);
+    private final Semaphore room = new Semaphore(MAX_WAITING_BYTES);
     private final LinkedBlockingQueue<Posted.Part> waiting =
-            new LinkedBlockingQueue<>(2 * MOST_AT_ONCE);
+            new LinkedBlockingQueue<>(2 * MAX_AT_ONCE);
 
     /** Handed over and not committed yet. */
     private final Deque<Posted.Part> handedOver = new ArrayDeque<>();
@@ -72,7 +72,7 @@ final class HttpSourceTask implements SourceTask {
             return List.of();
         }
         List<Posted.Part> parts = new ArrayList<>(List.of(first));
-        waiting.drainTo(parts, MOST_AT_ONCE - 1);
+        waiting.drainTo(parts, MAX_AT_ONCE - 1);
         handedOver.addAll(parts);
         return parts.stream().map(Posted.Part::record).toList();
     }

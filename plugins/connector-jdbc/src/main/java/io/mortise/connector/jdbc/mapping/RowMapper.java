@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** Records with JSON objects as values to rows of one table. Pure. */
 public final class RowMapper {
-    private static final int MOST_SHAPES = 1_000;
+    private static final int MAX_SHAPES = 1_000;
 
     private final SinkSettings settings;
     private final Table table;
@@ -109,7 +109,7 @@ public final class RowMapper {
         }
         Shape shape = shapes.get(given);
         if (shape == null) {
-            if (shapes.size() >= MOST_SHAPES) {
+            if (shapes.size() >= MAX_SHAPES) {
                 shapes.clear();
             }
             shape = shape(given);

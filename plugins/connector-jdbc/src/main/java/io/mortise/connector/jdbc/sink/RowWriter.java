@@ -17,19 +17,19 @@ import java.util.Set;
 
 /**
  * Writes rows in the open transaction, in their order, with as few statements as the database
- * likes: a statement has 1, 2, 4 ... {@link #MOST_ROWS} rows, so that few of them need to be
+ * likes: a statement has 1, 2, 4 ... {@link #MAX_ROWS} rows, so that few of them need to be
  * prepared.
  */
 final class RowWriter {
-    private static final int MOST_ROWS = 128;
+    private static final int MAX_ROWS = 128;
 
     /** PostgreSQL's protocol counts parameters with 16 bits. */
-    private static final int MOST_PARAMETERS = 32_767;
+    private static final int MAX_PARAMETERS = 32_767;
 
-    private static final int MOST_SHAPES = 1_000;
+    private static final int MAX_SHAPES = 1_000;
 
     /** Of the records in one statement; it may be longer than they are. */
-    private static final long MOST_BYTES = 1 << 20;
+    private static final long MAX_BYTES = 1 << 20;
 
     /** The SQLSTATE of a fault in one row. */
     private static final String DATA_EXCEPTION = "22000";
@@ -44,7 +44,7 @@ final class RowWriter {
     RowWriter(Database database, long longestStatement) {
         this.database = database;
         this.dialect = database.dialect();
-        this.mostBytes = Math.min(MOST_BYTES, longestStatement / 4);
+        this.mostBytes = Math.min(MAX_BYTES, longestStatement / 4);
     }
 
     @SuppressWarnings("ReferenceEquality") // rows of one shape share the object
@@ -110,7 +110,7 @@ final class RowWriter {
                 dialect.pipelines()
                         && (shape.delete() || (!shape.keys().isEmpty() && repeatsKey(rows)));
         int marks = Math.max(1, 2 * shape.columns().size());
-        return alone ? 1 : Math.min(MOST_ROWS, Math.max(1, MOST_PARAMETERS / marks));
+        return alone ? 1 : Math.min(MAX_ROWS, Math.max(1, MAX_PARAMETERS / marks));
     }
 
     private boolean repeatsKey(List<Row> rows) {
@@ -166,12 +166,12 @@ final class RowWriter {
     }
 
     private String sql(Shape shape, int rows) {
-        if (statements.size() > MOST_SHAPES) {
+        if (statements.size() > MAX_SHAPES) {
             statements.clear();
         }
         String[] ofShape =
                 statements.computeIfAbsent(
-                        shape, it -> new String[Integer.numberOfTrailingZeros(MOST_ROWS) + 1]);
+                        shape, it -> new String[Integer.numberOfTrailingZeros(MAX_ROWS) + 1]);
         int place = Integer.numberOfTrailingZeros(rows);
         if (ofShape[place] == null) {
             ofShape[place] =

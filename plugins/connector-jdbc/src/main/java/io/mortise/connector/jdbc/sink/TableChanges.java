@@ -45,7 +45,7 @@ final class TableChanges {
     private static final Set<String> REFUSED_COLUMNS = Set.of("42701", "42S21", "54011");
 
     /** Beyond it, not every whole number is a double. */
-    private static final String MOST_EXACT = "9007199254740992";
+    private static final String MAX_EXACT = "9007199254740992";
 
     private final Database database;
     private final Dialect dialect;
@@ -222,9 +222,9 @@ final class TableChanges {
                         + " WHERE "
                         + dialect.quoted(column)
                         + " NOT BETWEEN -"
-                        + MOST_EXACT
+                        + MAX_EXACT
                         + " AND "
-                        + MOST_EXACT
+                        + MAX_EXACT
                         + " LIMIT 1";
         try (ResultSet rows = statement.executeQuery(sql)) {
             if (rows.next()) {

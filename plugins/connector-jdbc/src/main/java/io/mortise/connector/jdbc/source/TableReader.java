@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
  */
 final class TableReader {
     private static final JsonMapper JSON = new JsonMapper();
-    private static final long MOST_BYTES = 8 << 20;
+    private static final long MAX_BYTES = 8 << 20;
 
     private final Database database;
     private final Dialect dialect;
@@ -138,7 +138,7 @@ final class TableReader {
             }
             long bytes = 0;
             try (ResultSet rows = select.executeQuery()) {
-                while (bytes < MOST_BYTES && rows.next()) {
+                while (bytes < MAX_BYTES && rows.next()) {
                     SourceRecord record = record(rows);
                     byte[] value = record.value();
                     bytes += value == null ? 0 : value.length;

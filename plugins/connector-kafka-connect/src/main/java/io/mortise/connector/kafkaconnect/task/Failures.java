@@ -22,7 +22,7 @@ import java.util.List;
 /** What connectors throw, as the broker wants to hear it. */
 final class Failures {
 
-    private static final int MOST_CAUSES = 5;
+    private static final int MAX_CAUSES = 5;
 
     private Failures() {}
 
@@ -86,7 +86,7 @@ final class Failures {
     static String plain(Throwable thrown) {
         List<String> said = new ArrayList<>();
         Throwable cause = thrown;
-        while (cause != null && said.size() < MOST_CAUSES) {
+        while (cause != null && said.size() < MAX_CAUSES) {
             String message = cause.getMessage();
             String text =
                     cause instanceof Error

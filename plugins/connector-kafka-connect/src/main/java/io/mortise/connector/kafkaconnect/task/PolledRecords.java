@@ -16,7 +16,7 @@ import java.util.Map;
 /** What a source's task gave and the broker has not committed yet, up to a transaction's end. */
 final class PolledRecords {
     /** Of a connector's own transaction; it is held in memory until it ends. */
-    private static final int MOST_OPEN = 200_000;
+    private static final int MAX_OPEN = 200_000;
 
     private final List<Polled> open = new ArrayList<>();
     private final List<Polled> ready = new ArrayList<>();
@@ -34,10 +34,10 @@ final class PolledRecords {
 
     void add(Polled polled) {
         open.add(polled);
-        if (open.size() > MOST_OPEN) {
+        if (open.size() > MAX_OPEN) {
             throw new ConnectException(
                     "a transaction of the connector's has more than "
-                            + MOST_OPEN
+                            + MAX_OPEN
                             + " records: set transaction.boundary to poll");
         }
     }

@@ -33,8 +33,8 @@ final class MongoSourceTask implements SourceTask {
     private static final String PARTITION = "changes";
     private static final String TOKEN = "token";
     private static final String COPIED = "copied";
-    private static final int MOST_RECORDS = 2_000;
-    private static final int MOST_BYTES = 16 << 20;
+    private static final int MAX_RECORDS = 2_000;
+    private static final int MAX_BYTES = 16 << 20;
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final TaskContext context;
@@ -91,7 +91,7 @@ final class MongoSourceTask implements SourceTask {
         try {
             List<SourceRecord> records = new ArrayList<>();
             int bytes = 0;
-            while (records.size() < MOST_RECORDS && bytes < MOST_BYTES) {
+            while (records.size() < MAX_RECORDS && bytes < MAX_BYTES) {
                 BsonDocument copied = copy == null ? null : copy.next();
                 if (copy != null && copied == null) {
                     endCopy();

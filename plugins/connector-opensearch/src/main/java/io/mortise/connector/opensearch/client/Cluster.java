@@ -46,7 +46,7 @@ public final class Cluster implements AutoCloseable {
     private static final Duration ANSWER = Duration.ofSeconds(60);
     private static final int MIN_BYTES_PER_SECOND = 8 << 10;
     private static final int SHOWN = 500;
-    private static final int MOST_ANSWER_BYTES = 32 << 20;
+    private static final int MAX_ANSWER_BYTES = 32 << 20;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Too many requests, failures of a node, and what proxies say of nodes that are away. */
@@ -174,7 +174,7 @@ public final class Cluster implements AutoCloseable {
         var answer =
                 http.sendAsync(
                         request,
-                        BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_ANSWER_BYTES));
+                        BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_ANSWER_BYTES));
         try {
             return answer.get(timeout.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException failed) {

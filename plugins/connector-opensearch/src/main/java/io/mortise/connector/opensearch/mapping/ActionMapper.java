@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 public final class ActionMapper {
     private static final JsonFactory JSON = new JsonFactory();
     private static final String TIME = "@timestamp";
-    private static final int MOST_ID_BYTES = 512;
+    private static final int MAX_ID_BYTES = 512;
 
     /** Of a dead letter: where it was before. */
     private static final String ORIGIN_PREFIX = "__connect.errors.";
@@ -64,7 +64,7 @@ public final class ActionMapper {
         }
         if (byKey && !isId(source.key())) {
             return action.refused(
-                    "its key is no _id, which is 1 to " + MOST_ID_BYTES + " bytes of UTF-8");
+                    "its key is no _id, which is 1 to " + MAX_ID_BYTES + " bytes of UTF-8");
         }
         if (source.value() == null && !deletes) {
             return action.refused(
@@ -100,7 +100,7 @@ public final class ActionMapper {
      */
     private static boolean isId(byte[] key) {
         return key.length > 0
-                && key.length <= MOST_ID_BYTES
+                && key.length <= MAX_ID_BYTES
                 && Arrays.equals(key, new String(key, UTF_8).getBytes(UTF_8));
     }
 

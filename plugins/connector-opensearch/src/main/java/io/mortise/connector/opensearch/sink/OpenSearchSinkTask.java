@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * take now is sent again, what it never takes is rejected.
  */
 final class OpenSearchSinkTask implements SinkTask {
-    private static final int MOST_BYTES = 8 << 20;
+    private static final int MAX_BYTES = 8 << 20;
     private static final int ATTEMPTS = 6;
     private static final long FIRST_PAUSE_MILLIS = 100;
 
@@ -64,7 +64,7 @@ final class OpenSearchSinkTask implements SinkTask {
         List<RejectedRecord> rejected = new ArrayList<>();
         int bytes = 0;
         for (Action action : all) {
-            if (!batch.isEmpty() && bytes + action.lines().length > MOST_BYTES) {
+            if (!batch.isEmpty() && bytes + action.lines().length > MAX_BYTES) {
                 write(batch, rejected);
                 batch.clear();
                 bytes = 0;

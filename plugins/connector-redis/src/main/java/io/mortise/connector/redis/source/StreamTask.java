@@ -31,7 +31,7 @@ import java.util.Map;
  * over.
  */
 final class StreamTask implements SourceTask {
-    private static final int MOST_ENTRIES = 1_000;
+    private static final int MAX_ENTRIES = 1_000;
     private static final int WAIT_MILLIS = 250;
     private static final String BEGINNING = "0-0";
 
@@ -54,7 +54,7 @@ final class StreamTask implements SourceTask {
     private @Nullable RedisClient client;
 
     /** The number of entries to request; reduced after a reply that was too large. */
-    private int count = MOST_ENTRIES;
+    private int count = MAX_ENTRIES;
 
     StreamTask(TaskContext context) {
         this.context = context;
@@ -148,7 +148,7 @@ final class StreamTask implements SourceTask {
                     open.ask(
                             group.isEmpty() ? Command.XREAD : Command.XREADGROUP,
                             arguments.toArray(byte[][]::new));
-            count = Math.min(MOST_ENTRIES, count + 1);
+            count = Math.min(MAX_ENTRIES, count + 1);
             return reply;
         } catch (RetriableException e) {
             if (e.getCause() instanceof ReplyTooLargeException) {

@@ -41,7 +41,7 @@ public final class GroupConfigs implements AutoCloseable {
     private static final String PREFIX = "group-config/";
 
     /** Every node holds them in memory. */
-    private static final int MOST_GROUPS = 10_000;
+    private static final int MAX_GROUPS = 10_000;
 
     private static final int LONGEST_GROUP_ID = 1_000;
 
@@ -176,10 +176,10 @@ public final class GroupConfigs implements AutoCloseable {
                             + " characters");
         }
         Map<String, String> after = change.apply(parse(before));
-        if (before == null && !after.isEmpty() && groups(tenant).size() >= MOST_GROUPS) {
+        if (before == null && !after.isEmpty() && groups(tenant).size() >= MAX_GROUPS) {
             throw new RefusedException(
                     Reason.QUOTA_EXCEEDED,
-                    MOST_GROUPS + " groups have configs already; delete those that are not needed");
+                    MAX_GROUPS + " groups have configs already; delete those that are not needed");
         }
         try {
             return normalised(after);

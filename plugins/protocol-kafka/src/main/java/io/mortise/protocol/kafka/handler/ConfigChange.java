@@ -20,7 +20,7 @@ import java.util.Map;
 /** Changes the configs of resources, as the old and the new request for that ask alike. */
 final class ConfigChange {
     /** Any id has configs, so nothing else bounds the work and the answer. */
-    private static final int MOST_GROUPS = 1_000;
+    private static final int MAX_GROUPS = 1_000;
 
     private final Services services;
     private final GroupConfigs groups;
@@ -51,8 +51,8 @@ final class ConfigChange {
 
     /** Why a request may not name that group as its {@code nth}, from 1; null if it may. */
     static @Nullable String groupFault(String id, int nth) {
-        if (nth > MOST_GROUPS) {
-            return "a request names at most " + MOST_GROUPS + " groups";
+        if (nth > MAX_GROUPS) {
+            return "a request names at most " + MAX_GROUPS + " groups";
         }
         return id.isEmpty() ? "the group's id is empty" : null;
     }

@@ -29,7 +29,7 @@ import java.util.function.Function;
 /** Configs of topics and groups, and those of the broker that Kafka's tools look at. */
 public final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequestData> {
     /** Each resource is answered with some 50 configs, so naming one often would fill the heap. */
-    private static final int MOST_REPEATS = 1_000;
+    private static final int MAX_REPEATS = 1_000;
 
     private final Services services;
     private final GroupConfigs groups;
@@ -69,7 +69,7 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
                                 .setResourceName(asked.resourceName());
                 response.results().add(result);
                 if (!named.add(asked.resourceType() + " " + asked.resourceName())
-                        && ++repeats > MOST_REPEATS) {
+                        && ++repeats > MAX_REPEATS) {
                     fail(result, Errors.INVALID_REQUEST, "the request repeats resources too often");
                     continue;
                 }

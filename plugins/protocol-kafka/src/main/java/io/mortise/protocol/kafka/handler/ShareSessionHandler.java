@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 
 /** What ShareFetch and ShareAcknowledge have in common: rights, and the member's session. */
 abstract class ShareSessionHandler<Q extends ApiMessage> extends GroupHandler<Q> {
-    private static final int MOST_MEMBER_CHARACTERS = 36;
+    private static final int MAX_MEMBER_CHARACTERS = 36;
     private static final long PAUSE_MILLIS = 500;
 
     private final Services services;
@@ -77,7 +77,7 @@ abstract class ShareSessionHandler<Q extends ApiMessage> extends GroupHandler<Q>
             ShareScope scope);
 
     static boolean legalMember(String id) {
-        return !id.isEmpty() && id.length() <= MOST_MEMBER_CHARACTERS;
+        return !id.isEmpty() && id.length() <= MAX_MEMBER_CHARACTERS;
     }
 
     @Override

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 final class StreamsGroupHeartbeatHandler extends GroupHandler<StreamsGroupHeartbeatRequestData> {
     private static final byte MISSING_INTERNAL_TOPICS =
             StreamsGroupHeartbeatResponse.Status.MISSING_INTERNAL_TOPICS.code();
-    private static final int MOST_FAILURES_TOLD = 3;
+    private static final int MAX_FAILURES_TOLD = 3;
 
     private final CreateTopicsHandler creation;
     private final Audit audit;
@@ -117,7 +117,7 @@ final class StreamsGroupHeartbeatHandler extends GroupHandler<StreamsGroupHeartb
                                         it.errorCode() != Errors.NONE.code()
                                                 && it.errorCode()
                                                         != Errors.TOPIC_ALREADY_EXISTS.code())
-                        .limit(MOST_FAILURES_TOLD)
+                        .limit(MAX_FAILURES_TOLD)
                         .map(it -> it.name() + " (" + it.errorMessage() + ")")
                         .collect(Collectors.joining(", "));
         if (!failures.isEmpty() && response.status() != null) {

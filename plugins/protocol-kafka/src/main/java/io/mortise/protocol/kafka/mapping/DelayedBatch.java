@@ -36,7 +36,7 @@ public final class DelayedBatch {
     private static final String OWNER = "kafka";
 
     /** Each becomes objects on the heap, and may have taken next to no bytes on the wire. */
-    private static final int MOST_RECORDS_AND_HEADERS = 500_000;
+    private static final int MAX_RECORDS_AND_HEADERS = 500_000;
 
     /** Kafka's Java producer does not split records of fewer bytes off a large one. */
     private static final int MIN_SPLIT_BYTES = 128;
@@ -88,11 +88,11 @@ public final class DelayedBatch {
         }
         RecordBatch batch = MemoryRecords.readableRecords(bytes.slice()).firstBatch();
         if (BatchHeader.recordCount(bytes, bytes.position()) + rules.delays().headers()
-                > MOST_RECORDS_AND_HEADERS) {
+                > MAX_RECORDS_AND_HEADERS) {
             throw new RefusedException(
                     Reason.TOO_LARGE,
                     "a batch with delays has at most "
-                            + MOST_RECORDS_AND_HEADERS
+                            + MAX_RECORDS_AND_HEADERS
                             + " records and headers together");
         }
         List<Record> prompt = new ArrayList<>();

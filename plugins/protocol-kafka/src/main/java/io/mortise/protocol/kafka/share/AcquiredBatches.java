@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
  */
 final class AcquiredBatches {
     /** Length, attributes, timestamp and offset of a record take no more. */
-    static final int MOST_RECORD_OVERHEAD = 21;
+    static final int MAX_RECORD_OVERHEAD = 21;
 
     private final boolean logAppendTime;
     private final List<AcquiredRecords> ranges = new ArrayList<>(1);
@@ -56,7 +56,7 @@ final class AcquiredBatches {
      */
     void add(long offset, long timestamp, ByteBuf fields, short deliveryCount) {
         int length = fields.readableBytes();
-        reserve(BatchHeader.SIZE + MOST_RECORD_OVERHEAD + length);
+        reserve(BatchHeader.SIZE + MAX_RECORD_OVERHEAD + length);
         if (count == 0
                 || offset - baseOffset > Integer.MAX_VALUE
                 || logAppendTime && timestamp != baseTimestamp) {

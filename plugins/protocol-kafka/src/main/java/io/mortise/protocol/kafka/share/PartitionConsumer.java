@@ -117,7 +117,7 @@ final class PartitionConsumer implements QueueListener {
                 batches == null ? current.mayRead(topic()) : record.offset() > batches.lastOffset();
         if (!fits
                 || !current.admit(
-                        delivery, fields.readableBytes() + AcquiredBatches.MOST_RECORD_OVERHEAD)) {
+                        delivery, fields.readableBytes() + AcquiredBatches.MAX_RECORD_OVERHEAD)) {
             return false;
         }
         if (batches == null) {

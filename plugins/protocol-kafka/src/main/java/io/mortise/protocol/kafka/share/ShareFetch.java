@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
  * durable and it has enough, or has waited for long enough. Event loop.
  */
 final class ShareFetch {
-    private static final int MOST_BYTES = 32 << 20;
-    private static final int MOST_RECORDS = 1 << 20;
+    private static final int MAX_BYTES = 32 << 20;
+    private static final int MAX_RECORDS = 1 << 20;
 
     /** For how long an answer waits for records that are on their way from a queue. */
     private static final long LINGER_MILLIS = 2;
@@ -64,10 +64,10 @@ final class ShareFetch {
         this.request = request;
         this.scope = scope;
         this.traced = scope.tracing().active() ? request.peer() : null;
-        this.maxRecords = Math.min(request.message().maxRecords(), MOST_RECORDS);
+        this.maxRecords = Math.min(request.message().maxRecords(), MAX_RECORDS);
         this.recordLimit = maxRecords;
         long room = request.connection().memory().responseRoom() / 2;
-        this.maxBytes = Math.min(request.message().maxBytes(), Math.clamp(room, 1, MOST_BYTES));
+        this.maxBytes = Math.min(request.message().maxBytes(), Math.clamp(room, 1, MAX_BYTES));
     }
 
     /** Whether the request asks for records at all. */

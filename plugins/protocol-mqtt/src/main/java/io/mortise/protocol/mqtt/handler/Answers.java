@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * one loop.
  */
 final class Answers {
-    private static final int MOST_KEPT = 1024;
+    private static final int MAX_KEPT = 1024;
 
     private @Nullable Answer free;
     private int kept;
@@ -56,7 +56,7 @@ final class Answers {
     }
 
     private void giveBack(Answer answer) {
-        if (kept < MOST_KEPT) {
+        if (kept < MAX_KEPT) {
             answer.next = free;
             free = answer;
             kept++;

@@ -32,7 +32,7 @@ public record Settings(
         long checkIntervalMillis,
         long maxChecks) {
     private static final Pattern LEVEL = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
-    private static final int MOST_MESSAGE_BYTES = 100 << 20;
+    private static final int MAX_MESSAGE_BYTES = 100 << 20;
 
     /**
      * @throws RefusedException INVALID_CONFIG, naming the setting
@@ -44,7 +44,7 @@ public record Settings(
                 config.flag("autoCreateTopicEnable"),
                 config.flag("autoCreateSubscriptionGroup"),
                 positive(config, "maxSubscriptionGroups", Integer.MAX_VALUE),
-                (int) positive(config, "maxMessageSize", MOST_MESSAGE_BYTES),
+                (int) positive(config, "maxMessageSize", MAX_MESSAGE_BYTES),
                 Stream.of(config.text("messageDelayLevel").strip().split("\\s+", -1))
                         .map(Settings::levelMillis)
                         .toList(),

@@ -168,6 +168,6 @@ record ClientMethods(Services services, Lookups lookups) {
     private List<Long> retryMillis(GroupSettings group) {
         List<Long> waits = group.retryMillis();
         return (waits.isEmpty() ? services.settings().delayLevelsMillis() : waits)
-                .stream().map(wait -> Math.clamp(wait, 0, Poll.MOST_INVISIBLE_MILLIS)).toList();
+                .stream().map(wait -> Math.clamp(wait, 0, Poll.MAX_INVISIBLE_MILLIS)).toList();
     }
 }

@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ClientSession implements HalfMessages.Checker {
     /** So many topics of one producer get check-backs. */
-    private static final int MOST_TOPICS = 4096;
+    private static final int MAX_TOPICS = 4096;
 
     /** How long a client has for the answer to a command. */
     private static final long ANSWER_SECONDS = 10;
@@ -164,7 +164,7 @@ final class ClientSession implements HalfMessages.Checker {
     void produces(Resource topic) {
         String name = topic.fullName();
         Producing known = producing.get(name);
-        if (known == null ? producing.size() < MOST_TOPICS : known.registration == null) {
+        if (known == null ? producing.size() < MAX_TOPICS : known.registration == null) {
             producing.put(name, new Producing(topic, join(group(topic))));
         }
     }

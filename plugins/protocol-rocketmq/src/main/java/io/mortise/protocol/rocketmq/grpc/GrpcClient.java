@@ -52,13 +52,13 @@ import java.util.function.Function;
 final class GrpcClient extends ChannelInboundHandlerAdapter implements ConnectedClient {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcClient.class);
     private static final AsciiString CLIENT_ID = AsciiString.cached("x-mq-client-id");
-    private static final int MOST_SESSIONS = 1024;
+    private static final int MAX_SESSIONS = 1024;
 
     /** Of one stream, while it is not known who sends them. */
-    private static final int MOST_UNJUDGED = 4;
+    private static final int MAX_UNJUDGED = 4;
 
     /** Of sends that are not durable yet; those of cancelled calls count, too. */
-    private static final long MOST_SENDING_BYTES = 64 * 1024 * 1024;
+    private static final long MAX_SENDING_BYTES = 64 * 1024 * 1024;
 
     /** Of a request besides the bodies of its messages. */
     private static final int ENVELOPE_BYTES = 1024 * 1024;
@@ -106,7 +106,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
             List<RocketMessage> messages,
             Function<Sent, byte[]> response) {
         StatusException.require(
-                sendingBytes < MOST_SENDING_BYTES,
+                sendingBytes < MAX_SENDING_BYTES,
                 Code.TOO_MANY_REQUESTS,
                 "earlier sends of this connection are not stored yet");
         long bytes =
@@ -191,7 +191,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
             public void message(byte[] bytes) {
                 if (requested && !stream) {
                     call.finish(GrpcStatus.INVALID_ARGUMENT, "this method takes one request");
-                } else if (++unjudged > MOST_UNJUDGED) {
+                } else if (++unjudged > MAX_UNJUDGED) {
                     call.finish(
                             GrpcStatus.RESOURCE_EXHAUSTED,
                             "too many commands before the first is answered");
@@ -257,9 +257,9 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         ClientSession session = sessions.get(key);
         if (session == null) {
             StatusException.require(
-                    sessions.size() < MOST_SESSIONS,
+                    sessions.size() < MAX_SESSIONS,
                     Code.TOO_MANY_REQUESTS,
-                    "one connection has at most " + MOST_SESSIONS + " clients");
+                    "one connection has at most " + MAX_SESSIONS + " clients");
             if (!sessions.isEmpty()) {
                 services.admit("another client on this connection");
             }

@@ -80,9 +80,9 @@ final class GrpcMapping {
                     MessageType.TRANSACTION);
 
     // RocketMQ's limits.
-    private static final int MOST_USER_PROPERTIES = 128;
-    private static final int MOST_PROPERTY_BYTES = 16 * 1024;
-    private static final int MOST_GROUP_BYTES = 63;
+    private static final int MAX_USER_PROPERTIES = 128;
+    private static final int MAX_PROPERTY_BYTES = 16 * 1024;
+    private static final int MAX_GROUP_BYTES = 63;
 
     private GrpcMapping() {}
 
@@ -167,10 +167,10 @@ final class GrpcMapping {
                 "a tag is not blank and has no | and no control character");
         require(
                 plain(message.group())
-                        && ByteBufUtil.utf8Bytes(message.group()) <= MOST_GROUP_BYTES,
+                        && ByteBufUtil.utf8Bytes(message.group()) <= MAX_GROUP_BYTES,
                 Code.ILLEGAL_MESSAGE_GROUP,
                 "a message group is not blank, has no control character and at most "
-                        + MOST_GROUP_BYTES
+                        + MAX_GROUP_BYTES
                         + " bytes");
         long bytes = ByteBufUtil.utf8Bytes(message.tag());
         for (String key : message.keys()) {
@@ -193,13 +193,13 @@ final class GrpcMapping {
             bytes += ByteBufUtil.utf8Bytes(each.getKey()) + ByteBufUtil.utf8Bytes(each.getValue());
         }
         require(
-                message.userProperties().size() <= MOST_USER_PROPERTIES
-                        && bytes <= MOST_PROPERTY_BYTES,
+                message.userProperties().size() <= MAX_USER_PROPERTIES
+                        && bytes <= MAX_PROPERTY_BYTES,
                 Code.MESSAGE_PROPERTIES_TOO_LARGE,
                 "a message has at most "
-                        + MOST_USER_PROPERTIES
+                        + MAX_USER_PROPERTIES
                         + " properties, with tag and keys "
-                        + MOST_PROPERTY_BYTES
+                        + MAX_PROPERTY_BYTES
                         + " bytes");
     }
 

@@ -51,7 +51,7 @@ record Lookups(Services services) {
                 "the client has not read the answers that it was sent");
         long left = request.call().timeoutMillis() - MARGIN_MILLIS;
         return Math.clamp(
-                askedMillis < 0 ? left : Math.min(askedMillis, left), 0, Poll.MOST_WAIT_MILLIS);
+                askedMillis < 0 ? left : Math.min(askedMillis, left), 0, Poll.MAX_WAIT_MILLIS);
     }
 
     private static RuntimeException recoded(RefusedException refused, Code invalid) {

@@ -126,7 +126,7 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
     }
 
     private static void checkInvisible(long millis, long least) {
-        if (millis < least || millis > Poll.MOST_INVISIBLE_MILLIS) {
+        if (millis < least || millis > Poll.MAX_INVISIBLE_MILLIS) {
             throw new StatusException(
                     Code.ILLEGAL_INVISIBLE_TIME,
                     "invisible_duration is from " + least + " ms to 12 h");

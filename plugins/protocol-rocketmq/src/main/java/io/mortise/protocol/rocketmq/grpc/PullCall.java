@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One PullMessage, until it has messages or its time is up. Used on its loop. */
 final class PullCall implements Records.Visitor {
-    private static final int MOST_BYTES = 1024 * 1024;
+    private static final int MAX_BYTES = 1024 * 1024;
 
     private final Services services;
     private final Request request;
@@ -89,13 +89,13 @@ final class PullCall implements Records.Visitor {
             request.answer(Responses.nextOffset(offset));
         } else if (offset < partition.lastStableOffset()) {
             reading = true;
-            reader.read(offset, MOST_BYTES, this);
+            reader.read(offset, MAX_BYTES, this);
         }
     }
 
     @Override
     public boolean visit(StoredMessage stored) {
-        if (found.size() >= pull.batchSize() || bytes >= MOST_BYTES) {
+        if (found.size() >= pull.batchSize() || bytes >= MAX_BYTES) {
             return false;
         }
         if (filter.selects(stored)) {

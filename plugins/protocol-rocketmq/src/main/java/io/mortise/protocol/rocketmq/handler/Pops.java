@@ -37,7 +37,7 @@ final class Pops {
     private static final int FROM_MIN = 0;
 
     /** Of one request, each entry's bits together. */
-    private static final int MOST_ACKNOWLEDGED = 65_536;
+    private static final int MAX_ACKNOWLEDGED = 65_536;
 
     private final Services services;
     private final PopQueues queues;
@@ -172,10 +172,10 @@ final class Pops {
             GroupId group = group(request, entry.text("c"));
             Topic topic = topic(request, entry.text("t"));
             BitSet offsets = bits(entry.text("b"));
-            if (all.size() + offsets.cardinality() > MOST_ACKNOWLEDGED) {
+            if (all.size() + offsets.cardinality() > MAX_ACKNOWLEDGED) {
                 throw new Rejection(
                         ResponseCode.INVALID_PARAMETER,
-                        "one request acknowledges at most " + MOST_ACKNOWLEDGED + " messages");
+                        "one request acknowledges at most " + MAX_ACKNOWLEDGED + " messages");
             }
             offsets.stream()
                     .forEach(
@@ -235,7 +235,7 @@ final class Pops {
 
     private static long invisibleMillis(Fields fields, long least) {
         long millis = fields.number("invisibleTime");
-        if (millis < least || millis > Poll.MOST_INVISIBLE_MILLIS) {
+        if (millis < least || millis > Poll.MAX_INVISIBLE_MILLIS) {
             throw new Rejection(
                     ResponseCode.INVALID_PARAMETER,
                     "invisibleTime is from " + least + " ms to 12 h, not " + millis + " ms");

@@ -16,16 +16,16 @@ import java.util.concurrent.TimeUnit;
 /** One request for messages, until it is answered. Used on its loop. */
 public final class Poll {
     /** The longest invisible time, as in RocketMQ. */
-    public static final long MOST_INVISIBLE_MILLIS = TimeUnit.HOURS.toMillis(12);
+    public static final long MAX_INVISIBLE_MILLIS = TimeUnit.HOURS.toMillis(12);
 
-    private static final int MOST_MESSAGES = 1024;
-    private static final int MOST_BYTES = 1024 * 1024;
+    private static final int MAX_MESSAGES = 1024;
+    private static final int MAX_BYTES = 1024 * 1024;
 
     /** Even who does not want to wait must give the queue time to look. */
-    private static final long LEAST_WAIT_MILLIS = 200;
+    private static final long MIN_WAIT_MILLIS = 200;
 
     /** No poll waits longer. */
-    public static final long MOST_WAIT_MILLIS = 30_000;
+    public static final long MAX_WAIT_MILLIS = 30_000;
 
     /** Told once, on the loop; not after {@link #cancel}. */
     @FunctionalInterface
@@ -64,12 +64,12 @@ public final class Poll {
     public Poll(EventExecutor loop, Filter filter, int batchSize, long waitMillis, Answer answer) {
         this.loop = loop;
         this.filter = filter;
-        this.batchSize = Math.clamp(batchSize, 1, MOST_MESSAGES);
+        this.batchSize = Math.clamp(batchSize, 1, MAX_MESSAGES);
         this.answer = answer;
         this.timeout =
                 loop.schedule(
                         this::giveUp,
-                        Math.clamp(waitMillis, LEAST_WAIT_MILLIS, MOST_WAIT_MILLIS),
+                        Math.clamp(waitMillis, MIN_WAIT_MILLIS, MAX_WAIT_MILLIS),
                         TimeUnit.MILLISECONDS);
     }
 
@@ -123,7 +123,7 @@ public final class Poll {
 
     /** How many more messages it takes. */
     int room() {
-        return bytes < MOST_BYTES ? batchSize - messages.size() : 0;
+        return bytes < MAX_BYTES ? batchSize - messages.size() : 0;
     }
 
     void add(Popped message, long tag) {

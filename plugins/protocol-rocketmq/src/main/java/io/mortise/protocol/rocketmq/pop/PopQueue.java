@@ -25,7 +25,7 @@ import java.util.concurrent.Executor;
  */
 final class PopQueue {
     /** After an ordered poll, the other polls of the group are ordered too for this time. */
-    private static final long ORDERED_MILLIS = 2 * Poll.MOST_WAIT_MILLIS;
+    private static final long ORDERED_MILLIS = 2 * Poll.MAX_WAIT_MILLIS;
 
     private record Place(int partition, long offset) {}
 

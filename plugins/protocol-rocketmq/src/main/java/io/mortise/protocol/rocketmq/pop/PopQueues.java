@@ -43,13 +43,13 @@ import java.util.function.Predicate;
  */
 public final class PopQueues implements Registration {
     /** Of one group and topic; while so many are invisible, polls get no more. */
-    private static final int MOST_INVISIBLE = 250_000;
+    private static final int MAX_INVISIBLE = 250_000;
 
     private static final QueueOptions OPTIONS =
             QueueOptions.DEFAULT
                     .withOrderHeader(Properties.SHARDING_KEY)
                     .withKeepsDead(true)
-                    .withMaxInFlight(MOST_INVISIBLE);
+                    .withMaxInFlight(MAX_INVISIBLE);
 
     private record Key(GroupId group, TopicId topic) {
         String queueName() {

@@ -27,7 +27,7 @@ final class Taker implements QueueListener {
     static final Refusal STOPPING =
             new Refusal(Reason.SHUTTING_DOWN, "the broker stops serving RocketMQ");
 
-    private static final int MOST_SKIPPED_AT_ONCE = 512;
+    private static final int MAX_SKIPPED_AT_ONCE = 512;
 
     final EventExecutor loop;
     private final PopQueue queue;
@@ -136,7 +136,7 @@ final class Taker implements QueueListener {
             wanted -= polls.element().room();
             filled.add(polls.remove());
         }
-        extra = Math.min(2 * skipped, MOST_SKIPPED_AT_ONCE);
+        extra = Math.min(2 * skipped, MAX_SKIPPED_AT_ONCE);
         skipped = 0;
         ask(); // first, because each lease frees room under the prefetch
         filled.forEach(this::lease);

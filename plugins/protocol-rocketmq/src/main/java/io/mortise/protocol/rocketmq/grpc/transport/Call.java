@@ -21,7 +21,7 @@ public final class Call {
     private static final AsciiString OK = AsciiString.cached("200");
     private static final AsciiString GRPC_STATUS = AsciiString.cached("grpc-status");
     private static final AsciiString GRPC_TIMEOUT = AsciiString.cached("grpc-timeout");
-    private static final int MOST_DESCRIPTION_BYTES = 1024;
+    private static final int MAX_DESCRIPTION_BYTES = 1024;
 
     private final GrpcConnection connection;
     private final int stream;
@@ -133,7 +133,7 @@ public final class Call {
     private static String percentEncoded(String text) {
         var encoded = new StringBuilder();
         byte[] bytes = text.getBytes(UTF_8);
-        for (int i = 0; i < Math.min(bytes.length, MOST_DESCRIPTION_BYTES); i++) {
+        for (int i = 0; i < Math.min(bytes.length, MAX_DESCRIPTION_BYTES); i++) {
             if (bytes[i] >= ' ' && bytes[i] <= '~' && bytes[i] != '%') {
                 encoded.append((char) bytes[i]);
             } else {

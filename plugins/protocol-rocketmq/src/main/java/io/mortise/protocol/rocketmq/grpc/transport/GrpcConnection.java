@@ -41,15 +41,15 @@ public final class GrpcConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcConnection.class);
     private static final AsciiString POST = AsciiString.cached("POST");
-    private static final int MOST_CALLS = 1024;
-    private static final int MOST_HEADER_BYTES = 16 * 1024;
+    private static final int MAX_CALLS = 1024;
+    private static final int MAX_HEADER_BYTES = 16 * 1024;
     private static final int WINDOW_BYTES = 1024 * 1024;
 
     /** Of requests that are not answered yet, and likewise of answers that are not read yet. */
-    private static final long MOST_WAITING_BYTES = 64 * 1024 * 1024;
+    private static final long MAX_WAITING_BYTES = 64 * 1024 * 1024;
 
     /** A client that stops cancels all its calls at once; Netty's default is 200 in 30 s. */
-    private static final int MOST_RESETS = 8 * MOST_CALLS;
+    private static final int MAX_RESETS = 8 * MAX_CALLS;
 
     private final Channel channel;
     private final int mostRequestBytes;
@@ -89,7 +89,7 @@ public final class GrpcConnection {
             boolean begins = !memory.isActive();
             boolean small = reader.declaredBytes() <= MemoryBudget.SMALL_BYTES;
             if (begins && small && reservingCalls > 0) {
-                return; // MOST_WAITING_BYTES bounds further small calls instead.
+                return; // MAX_WAITING_BYTES bounds further small calls instead.
             } else if (begins && !small) {
                 streams.values().forEach(Stream::releaseSmall);
             }
@@ -182,7 +182,7 @@ public final class GrpcConnection {
 
     /** Whether the client is so far behind with reading that it should be sent no more messages. */
     public boolean congested() {
-        return unsentBytes > MOST_WAITING_BYTES
+        return unsentBytes > MAX_WAITING_BYTES
                 || (unsentBytes > MemoryBudget.SMALL_BYTES && budget.responseRoom() <= 0);
     }
 
@@ -192,7 +192,7 @@ public final class GrpcConnection {
     }
 
     void write(int stream, byte[] message) {
-        if (unsentBytes > 4 * MOST_WAITING_BYTES) { // answers to polls from before it fell behind
+        if (unsentBytes > 4 * MAX_WAITING_BYTES) { // answers to polls from before it fell behind
             channel.eventLoop().execute(ctx::close);
             return;
         }
@@ -244,7 +244,7 @@ public final class GrpcConnection {
         }
         Call call = stream.reader.call();
         if (requestBytes + data.readableBytes()
-                > Math.max(MOST_WAITING_BYTES, 2L * mostRequestBytes)) {
+                > Math.max(MAX_WAITING_BYTES, 2L * mostRequestBytes)) {
             call.finish(
                     GrpcStatus.RESOURCE_EXHAUSTED,
                     "too many bytes of this connection wait for their answers");
@@ -317,11 +317,11 @@ public final class GrpcConnection {
             server(true);
             initialSettings(
                     new Http2Settings()
-                            .maxConcurrentStreams(MOST_CALLS)
-                            .maxHeaderListSize(MOST_HEADER_BYTES)
+                            .maxConcurrentStreams(MAX_CALLS)
+                            .maxHeaderListSize(MAX_HEADER_BYTES)
                             .initialWindowSize(WINDOW_BYTES));
-            decoderEnforceMaxRstFramesPerWindow(MOST_RESETS, 30);
-            encoderEnforceMaxRstFramesPerWindow(MOST_RESETS, 30);
+            decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, 30);
+            encoderEnforceMaxRstFramesPerWindow(MAX_RESETS, 30);
             gracefulShutdownTimeoutMillis(1000);
             frameListener(frames);
             return build();

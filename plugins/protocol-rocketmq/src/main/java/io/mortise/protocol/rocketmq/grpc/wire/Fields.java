@@ -19,8 +19,8 @@ import java.util.function.Function;
  * that is repeated the last counts. Every method throws {@link MalformedMessageException}.
  */
 final class Fields {
-    private static final int MOST_FIELDS = 16_384;
-    private static final long MOST_SECONDS = 315_576_000_000L;
+    private static final int MAX_FIELDS = 16_384;
+    private static final long MAX_SECONDS = 315_576_000_000L;
 
     private int[] numbers = new int[8];
 
@@ -56,8 +56,8 @@ final class Fields {
     }
 
     private void add(int number, Object value) {
-        if (count == MOST_FIELDS) {
-            throw new MalformedMessageException("a message has at most " + MOST_FIELDS + " fields");
+        if (count == MAX_FIELDS) {
+            throw new MalformedMessageException("a message has at most " + MAX_FIELDS + " fields");
         }
         if (count == numbers.length) {
             numbers = Arrays.copyOf(numbers, 2 * count);
@@ -117,7 +117,7 @@ final class Fields {
             return -1;
         }
         Fields time = message(number);
-        return Math.clamp(time.int64(1), -MOST_SECONDS, MOST_SECONDS) * 1000
+        return Math.clamp(time.int64(1), -MAX_SECONDS, MAX_SECONDS) * 1000
                 + time.int32(2) / 1_000_000;
     }
 

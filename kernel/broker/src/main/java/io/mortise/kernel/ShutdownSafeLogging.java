@@ -15,7 +15,7 @@ import java.util.logging.LogManager;
  * {@code java.util.logging}. Logback or Log4j 2 would add jars and classes to every start. An
  * application that embeds a broker supplies its own slf4j provider.
  */
-public final class ShutdownSafeLogManager extends LogManager {
+public final class ShutdownSafeLogging extends LogManager {
     private static volatile boolean ended;
 
     /** Closes the handlers. Called after the last line has been logged. */

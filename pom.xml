@@ -24,12 +24,12 @@
         <module>spi</module>
         <module>kernel</module>
         <module>plugins</module>
-        <module>plugins/connections</module>
+        <module>plugins/lib/connections</module>
         <module>plugins/protocol-mqtt</module>
         <module>plugins/protocol-kafka</module>
-        <module>plugins/amqp-model</module>
-        <module>plugins/amqp-wire</module>
-        <module>plugins/amqp-management</module>
+        <module>plugins/protocol-amqp/model</module>
+        <module>plugins/protocol-amqp/wire</module>
+        <module>plugins/protocol-amqp/management</module>
         <module>plugins/protocol-amqp</module>
         <module>plugins/protocol-rocketmq</module>
         <module>plugins/storage-segment</module>
@@ -39,7 +39,7 @@
         <module>plugins/auth-jwt</module>
         <module>plugins/tracing-otlp</module>
         <module>plugins/formats</module>
-        <module>plugins/connector-testing</module>
+        <module>plugins/lib/connector-testing</module>
         <module>plugins/connector-jdbc</module>
         <module>plugins/connector-debezium</module>
         <module>plugins/connector-mongodb</module>

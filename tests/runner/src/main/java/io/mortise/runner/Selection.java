@@ -29,7 +29,7 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
 
     /** Plugins that nearly every test of the assembled broker uses without naming them. */
     private static final Set<String> CORE_PLUGINS =
-            Set.of("plugins/storage-segment", "plugins/admin-http", "plugins/connector-testing");
+            Set.of("plugins/storage-segment", "plugins/admin-http", "plugins/lib/connector-testing");
 
     static Selection all(List<BuiltModule> modules) {
         return new Selection(modules, testsOf(modules, _ -> true));
@@ -138,7 +138,7 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
         if (!name.startsWith("plugins/") || CORE_PLUGINS.contains(name)) {
             return _ -> true;
         }
-        // A library such as amqp-wire is known by the name of the plugins that embed it.
+        // A library such as lib/connections is known by the name of the plugins that embed it.
         boolean library = !hasPluginDescriptor(changed);
         List<String> keywords =
                 dependants.stream()
@@ -178,7 +178,7 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
 
     /** Returns "mqtt" for protocol-mqtt. Connectors keep their prefix, as some share that word. */
     private static String keyword(BuiltModule plugin) {
-        String name = plugin.name().substring("plugins/".length());
+        String name = plugin.name().replaceFirst("^plugins/(lib/)?([^/]+).*", "$2");
         return name.replaceFirst("^(protocol|storage|auth|admin|tracing)-", "");
     }
 

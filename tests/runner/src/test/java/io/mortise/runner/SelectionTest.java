@@ -24,14 +24,14 @@ final class SelectionTest {
         var tree = new SampleTree(root);
         tree.module("spi");
         tree.module("plugins");
-        tree.module("plugins/amqp-wire", "spi");
-        tree.module("plugins/protocol-amqp", "spi", "plugins/amqp-wire");
+        tree.module("plugins/protocol-amqp/wire", "spi");
+        tree.module("plugins/protocol-amqp", "spi", "plugins/protocol-amqp/wire");
         tree.module("plugins/connector-redis", "spi");
-        tree.module("tests", "spi", "plugins/protocol-amqp", "plugins/amqp-wire");
+        tree.module("tests", "spi", "plugins/protocol-amqp", "plugins/protocol-amqp/wire");
         tree.write("plugins/protocol-amqp" + DESCRIPTOR, "");
         tree.write("plugins/connector-redis" + DESCRIPTOR, "");
         tree.test("spi", "spi.SpiTest", "");
-        tree.test("plugins/amqp-wire", "wire.FrameTest", "");
+        tree.test("plugins/protocol-amqp/wire", "wire.FrameTest", "");
         tree.test("plugins/protocol-amqp", "amqp.ChannelTest", "");
         tree.test("plugins/connector-redis", "redis.SinkTest", "");
         tree.test("tests", "io.mortise.tests.architecture.ArchitectureTest", "");
@@ -67,7 +67,7 @@ final class SelectionTest {
 
     @Test
     void aChangedLibrarySelectsThePluginsThatEmbedIt() {
-        assertThat(tests(changed("plugins/amqp-wire/src/main/java/Frame.java")))
+        assertThat(tests(changed("plugins/protocol-amqp/wire/src/main/java/Frame.java")))
                 .containsExactlyInAnyOrder(
                         "FrameTest", "ChannelTest", "QueueTest", "ArchitectureTest");
     }
@@ -97,7 +97,7 @@ final class SelectionTest {
 
     @Test
     void namesSelectFoldersPackagesAndClasses() {
-        List<String> names = List.of("plugins/amqp-wire/", "tests.queues", "SinkTest");
+        List<String> names = List.of("plugins/protocol-amqp/wire/", "tests.queues", "SinkTest");
 
         assertThat(tests(Selection.named(modules, names)))
                 .containsExactlyInAnyOrder("FrameTest", "QueueTest", "GuideTest", "SinkTest");

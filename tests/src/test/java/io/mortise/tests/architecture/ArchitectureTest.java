@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Who may know whom. Changing what is allowed here takes an ADR. */
 final class ArchitectureTest {
@@ -77,7 +78,7 @@ final class ArchitectureTest {
                     "archetype",
                     "bom",
                     "plugins",
-                    "plugins/connector-testing",
+                    "plugins/lib/connector-testing",
                     "distribution",
                     "simulation",
                     "tests",
@@ -111,6 +112,19 @@ final class ArchitectureTest {
                         .filter(it -> !it.startsWith("plugins/") || hasCode(it))
                         .toList();
         assertThat(rooms()).extracting(Room::folder).containsExactlyInAnyOrderElementsOf(modules);
+    }
+
+    @Test
+    void everyFolderInPluginsIsAPluginExceptLib() throws IOException {
+        try (Stream<Path> folders = Files.list(ROOT.resolve("plugins"))) {
+            assertThat(folders.filter(it -> Files.exists(it.resolve("pom.xml"))))
+                    .isNotEmpty()
+                    .allMatch(
+                            it ->
+                                    Files.exists(
+                                            it.resolve(
+                                                    "src/main/resources/META-INF/mortise/plugin.json")));
+        }
     }
 
     private static boolean hasCode(String module) {

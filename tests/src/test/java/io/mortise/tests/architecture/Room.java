@@ -35,7 +35,7 @@ record Room(String folder, String root, List<String> mayUse) {
     }
 
     static List<Room> all() {
-        try (Stream<Path> folders = Files.list(SourceTree.ROOT.resolve("plugins"))) {
+        try (Stream<Path> folders = Files.walk(SourceTree.ROOT.resolve("plugins"), 2)) {
             Stream<Room> plugins =
                     folders.filter(it -> Files.isDirectory(it.resolve("src/main/java")))
                             .filter(it -> !it.endsWith("connector-testing"))
@@ -101,7 +101,7 @@ record Room(String folder, String root, List<String> mayUse) {
                 .noneMatch(it -> FORBIDDEN.stream().anyMatch(other -> overlap(it, other)));
         String root = "io.mortise." + name.replaceFirst("-", ".").replace("-", "");
         return new Room(
-                "plugins/" + name,
+                SourceTree.ROOT.relativize(folder).toString(),
                 property(pom, "package").orElse(root),
                 Stream.concat(Stream.of(SPI, SLF4J, JSPECIFY), libraries.stream()).toList());
     }

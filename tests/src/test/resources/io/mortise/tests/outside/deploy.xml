@@ -187,8 +187,8 @@
                             <goal>deploy-file</goal>
                         </goals>
                         <configuration>
-                            <pomFile>${mortise.root}/plugins/connections/pom.xml</pomFile>
-                            <file>${mortise.root}/plugins/connections/target/mortise-connections-${mortise.version}.jar</file>
+                            <pomFile>${mortise.root}/plugins/lib/connections/pom.xml</pomFile>
+                            <file>${mortise.root}/plugins/lib/connections/target/mortise-connections-${mortise.version}.jar</file>
                         </configuration>
                     </execution>
                     <execution>

@@ -10,7 +10,7 @@
         <groupId>io.mortise</groupId>
         <artifactId>mortise</artifactId>
         <version>0.5.0-SNAPSHOT</version>
-        <relativePath>../../pom.xml</relativePath>
+        <relativePath>../../../pom.xml</relativePath>
     </parent>
 
     <artifactId>mortise-connector-testing</artifactId>

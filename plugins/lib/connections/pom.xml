@@ -10,23 +10,18 @@
         <groupId>io.mortise</groupId>
         <artifactId>mortise</artifactId>
         <version>0.5.0-SNAPSHOT</version>
-        <relativePath>../../pom.xml</relativePath>
+        <relativePath>../../../pom.xml</relativePath>
     </parent>
 
-    <artifactId>mortise-amqp-management</artifactId>
-    <name>Mortise AMQP: management</name>
-    <description>RabbitMQ's management API and its metrics.</description>
+    <artifactId>mortise-connections</artifactId>
+    <name>Mortise connections</name>
+    <description>What protocol plugins share about their clients' connections. Each bundle holds its own copy.</description>
 
     <properties>
-        <mortise.architecture.package>io.mortise.protocol.amqp</mortise.architecture.package>
-        <mortise.architecture.libraries>io.netty com.fasterxml.jackson io.mortise.connections</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.netty</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-amqp-wire</artifactId>
-        </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-spi</artifactId>
@@ -54,11 +49,6 @@
         </dependency>
         <dependency>
             <groupId>io.netty</groupId>
-            <artifactId>netty-handler</artifactId>
-            <scope>provided</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.netty</groupId>
             <artifactId>netty-codec-base</artifactId>
             <scope>provided</scope>
         </dependency>
@@ -66,21 +56,6 @@
             <groupId>io.netty</groupId>
             <artifactId>netty-codec-http</artifactId>
             <scope>provided</scope>
-        </dependency>
-        <dependency>
-            <groupId>com.fasterxml.jackson.core</groupId>
-            <artifactId>jackson-core</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-spi</artifactId>
-            <type>test-jar</type>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-jdk14</artifactId>
-            <scope>test</scope>
         </dependency>
     </dependencies>
 </project>

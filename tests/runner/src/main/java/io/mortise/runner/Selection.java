@@ -29,7 +29,10 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
 
     /** Plugins that nearly every test of the assembled broker uses without naming them. */
     private static final Set<String> CORE_PLUGINS =
-            Set.of("plugins/storage-segment", "plugins/admin-http", "plugins/lib/connector-testing");
+            Set.of(
+                    "plugins/storage-segment",
+                    "plugins/admin-http",
+                    "plugins/lib/connector-testing");
 
     static Selection all(List<BuiltModule> modules) {
         return new Selection(modules, testsOf(modules, _ -> true));

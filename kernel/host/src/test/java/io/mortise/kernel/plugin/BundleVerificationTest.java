@@ -227,8 +227,9 @@ class BundleVerificationTest {
         assertThat(findings(bundle))
                 .containsExactly(
                         "plugin 'toy' 1.0.0: META-INF/THIRD-PARTY.txt says that org.a:a:1 is"
-                            + " licensed under GPL-3.0-only or Own; allowed are Apache-2.0, BSD-2-Clause,"
-                            + " BSD-3-Clause, CC0-1.0, EPL-2.0, MIT: use another library",
+                                + " licensed under GPL-3.0-only or Own; allowed are Apache-2.0,"
+                                + " BSD-2-Clause, BSD-3-Clause, CC0-1.0, EPL-2.0, MIT: use another"
+                                + " library",
                         "plugin 'toy' 1.0.0: META-INF/THIRD-PARTY.txt has no line for lib/b-2.jar:"
                                 + " rebuild the bundle with mortise-plugin-parent, or add one");
     }

@@ -166,8 +166,7 @@ final class GrpcMapping {
                 Code.ILLEGAL_MESSAGE_TAG,
                 "a tag is not blank and has no | and no control character");
         require(
-                plain(message.group())
-                        && ByteBufUtil.utf8Bytes(message.group()) <= MAX_GROUP_BYTES,
+                plain(message.group()) && ByteBufUtil.utf8Bytes(message.group()) <= MAX_GROUP_BYTES,
                 Code.ILLEGAL_MESSAGE_GROUP,
                 "a message group is not blank, has no control character and at most "
                         + MAX_GROUP_BYTES

@@ -55,8 +55,7 @@ function compress() {
     fs.writeFileSync(`${file}.gz`, compressed);
     total += compressed.length;
   }
-  if (total > MAX_GZIP_BYTES)
-    fail(`the first load is ${total} bytes with gzip; at most ${MAX_GZIP_BYTES} are allowed`);
+  if (total > MAX_GZIP_BYTES) fail(`the first load is ${total} bytes with gzip; at most ${MAX_GZIP_BYTES} are allowed`);
   console.log(`console: the first load is ${Math.round(total / 1000)} kB with gzip`);
 }
 

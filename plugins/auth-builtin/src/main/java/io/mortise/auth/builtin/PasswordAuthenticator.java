@@ -47,7 +47,7 @@ final class PasswordAuthenticator implements ProofAuthenticator {
     private final boolean anonymous;
     private final WrongPasswords wrong;
     // A dummy hash that is checked for unknown users, so that the response takes the same time.
-    private final PasswordHash nobody;
+    private final PasswordHash dummyHash;
 
     /**
      * Creates the authenticator.
@@ -61,7 +61,7 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         this.random = random;
         this.anonymous = anonymous;
         this.wrong = new WrongPasswords(random);
-        this.nobody = PasswordHash.dummy(iterations, random);
+        this.dummyHash = PasswordHash.dummy(iterations, random);
     }
 
     @Override
@@ -112,7 +112,7 @@ final class PasswordAuthenticator implements ProofAuthenticator {
      */
     private boolean matches(@Nullable StoredUser user, byte[] password) {
         if (user == null) {
-            nobody.matches(password);
+            dummyHash.matches(password);
             return false;
         }
         StoredCredential stored = StoredCredential.parse(user.credential());
@@ -131,7 +131,7 @@ final class PasswordAuthenticator implements ProofAuthenticator {
             replace(user, stored.withPasswordOf(keys(password, iterations)).text());
             return true;
         }
-        nobody.matches(password);
+        dummyHash.matches(password);
         return false;
     }
 
@@ -150,7 +150,7 @@ final class PasswordAuthenticator implements ProofAuthenticator {
             }
         }
         if (tried == null || tried.iterations() < iterations) {
-            nobody.matches(password);
+            dummyHash.matches(password);
         }
         return false;
     }

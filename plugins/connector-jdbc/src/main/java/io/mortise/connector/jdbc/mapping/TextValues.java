@@ -52,7 +52,7 @@ final class TextValues {
                     column,
                     "the value has more than " + bytes + " bytes");
         } else if (!round && losesDigits(column, text)) {
-            require(false, column, "the value has more digits" + Values.remedy());
+            throw rejection(column, "the value has more digits" + Values.remedy());
         }
         return text;
     }
@@ -96,13 +96,12 @@ final class TextValues {
     private static void require(boolean condition, Column column, String fault)
             throws UnfitRecordException {
         if (!condition) {
-            throw new UnfitRecordException(
-                    "column '"
-                            + column.name()
-                            + "' is of type "
-                            + column.type()
-                            + ", and "
-                            + fault);
+            throw rejection(column, fault);
         }
+    }
+
+    private static UnfitRecordException rejection(Column column, String fault) {
+        return new UnfitRecordException(
+                "column '" + column.name() + "' is of type " + column.type() + ", and " + fault);
     }
 }

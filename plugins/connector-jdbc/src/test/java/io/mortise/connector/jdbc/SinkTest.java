@@ -308,6 +308,7 @@ class SinkTest {
                 enum('a','B','it''s') | "it's" | it's | "b" | 1 | "1" | "a "
                 set('a','b') | "a,b" | a,b | 3 | "A"
                 binary(2) | "YWI=" | ab | "YQ=="
+                char(4) | "a   " | a | "a "
                 """);
     }
 
@@ -321,7 +322,8 @@ class SinkTest {
                 money | 1.230 | $1.23 | 1.239
                 money[] | [1.5] | {$1.50} | [1.239]
                 fee | 1.23 | 1.23 | 1.239
-                interval(0) | "P1.5D" | 1 day 12:00:00 | "PT1.6S" | "1.6 seconds" | "00:00:01.6"
+                interval(0) | "P1.5D" | 1 day 12:00:00 | "PT1.6S" | "1.6 seconds" | "00:00:01.6" | 1.6
+                char(4) | "abcd" | abcd | "a "
                 interval | "PT1.000001S" | 00:00:01.000001 | "PT1.0000006S"
                 timetz(0) | "10:00:00.0+02" | 10:00:00+02 | "10:00:00.6+02"
                 name | "a" | a | "%s"

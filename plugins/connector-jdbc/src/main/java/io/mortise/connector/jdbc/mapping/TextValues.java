@@ -21,9 +21,12 @@ final class TextValues {
             Pattern.compile("0{1,4}|19(?!00)\\d\\d|20\\d\\d|21[0-4]\\d|215[0-5]");
     private static final Pattern PRECISION = Pattern.compile("\\((\\d)\\)");
 
-    /** The fraction of seconds, in a time of day or before a unit that begins with S. */
+    /**
+     * The fraction of seconds, in a time of day, before a unit that begins with S, or without a
+     * unit.
+     */
     private static final Pattern SECONDS =
-            Pattern.compile("(?i):\\d\\d?\\.(\\d++)|\\.(\\d++)\\s*+s");
+            Pattern.compile("(?i):\\d\\d?\\.(\\d++)|\\.(\\d++)\\s*+(?:s|$)");
 
     private static final Pattern FRACTION = Pattern.compile("\\.(\\d++)");
     private static final Pattern INDEX = Pattern.compile("\\s*[-+]?\\d+\\s*");

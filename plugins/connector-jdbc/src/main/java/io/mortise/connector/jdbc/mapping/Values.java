@@ -298,7 +298,7 @@ final class Values {
         };
     }
 
-    private static String text(Column column, JsonNode value) throws UnfitRecordException {
+    private String text(Column column, JsonNode value) throws UnfitRecordException {
         if (!value.isTextual()) {
             throw wrong(column, value);
         }
@@ -314,6 +314,19 @@ final class Values {
                                 + " characters, the value has "
                                 + characters);
             }
+        }
+        // A value of the full length is already in the padded form that SQL defines for the type.
+        if (!round
+                && text.endsWith(" ")
+                && (column.type().startsWith("char(") || column.type().startsWith("character("))
+                && text.codePointCount(0, text.length()) < column.size()) {
+            throw new UnfitRecordException(
+                    "column '"
+                            + column.name()
+                            + "' is of type "
+                            + column.type()
+                            + ", which does not keep the value's trailing spaces;"
+                            + " round.values=true allows it");
         }
         if (column.text().basicPlane()
                 && text.chars().anyMatch(c -> Character.isSurrogate((char) c))) {

@@ -4,15 +4,23 @@ package io.mortise.connector.debezium;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.connector.debezium.Pipelines.Store;
 import io.mortise.connector.testing.SharedServer;
 
+import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.ByteArrayOutputStream;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 
 /** Changes that Debezium cannot take from a database's log are reported, and harm no other row. */
 class IncompleteLogTest {
@@ -189,6 +197,110 @@ class IncompleteLogTest {
                 "UPDATE zipped SET a = repeat('x', 1000)",
                 "SET GLOBAL log_bin_compress = OFF");
         assertReported("zipped", 1, "log_bin_compress");
+    }
+
+    @Test
+    void rareValuesOfMySqlAreExactOrReported() throws Exception {
+        assertRareValues(Store.MYSQL, "rare_mysql");
+    }
+
+    @Test
+    @Tag("deep")
+    void rareValuesOfMariaDbAreExactOrReported() throws Exception {
+        assertRareValues(Store.MARIADB, "rare_mariadb");
+    }
+
+    private void assertRareValues(Store store, String table) throws Exception {
+        String values =
+                "'b\\\\c', 'it''s, b', 'a,b\\\\c', '0000-01-02', '0000-12-31 10:00:00.5',"
+                        + " '1582-10-10 01:00')";
+        pipelines.execute(
+                store,
+                "CREATE TABLE "
+                        + table
+                        + " (id int PRIMARY KEY, e enum('😀', 'b\\\\c'), f enum('it''s, b'),"
+                        + " s set('a', 'x', 'b\\\\c'), d date, t datetime(1), u datetime)",
+                "INSERT INTO " + table + " VALUES (1, " + values);
+        String topic = capture(store, table);
+        pipelines.execute(
+                store,
+                "INSERT INTO " + table + " VALUES (2, " + values,
+                "UPDATE " + table + " SET u = u + INTERVAL 1 SECOND WHERE id = 2");
+        assertThat(pipelines.broker.read(topic, 3))
+                .allSatisfy(
+                        record ->
+                                assertThat(record.value())
+                                        .contains(
+                                                "\"e\":\"b\\\\c\"",
+                                                "\"f\":\"it's, b\"",
+                                                "\"s\":\"a,b\\\\c\"",
+                                                "\"d\":\"0000-01-02Z\"",
+                                                "\"t\":\"0000-12-31T10:00:00.5Z\"",
+                                                "\"u\":\"1582-10-10T01:00:0"));
+        assertThat(pipelines.broker.status(table).path("rejected").asLong()).isZero();
+
+        pipelines.execute(
+                store,
+                "INSERT INTO " + table + " (id, e, d, t) VALUES (3, 1, '2026-00-05', '0000-00-00')",
+                "DELETE FROM " + table + " WHERE id = 3");
+        assertThat(pipelines.broker.read(topic, 5).get(3).value())
+                .contains("\"d\":null", "\"t\":null");
+        assertReported(table, 3, "emoji", "column d of", "column t of", "zero month or day");
+    }
+
+    @Test
+    @Tag("deep")
+    void keysOfMongoDbThatDifferFromTheIdCauseAWarning() throws Exception {
+        var output = new ByteArrayOutputStream();
+        var handler = new StreamHandler(output, new SimpleFormatter());
+        Logger logger = Logger.getLogger("io.mortise.connector.debezium.source.DebeziumTask");
+        logger.addHandler(handler);
+        try {
+            pipelines.mongo().collection("wrapped").insertOne(BsonDocument.parse("{_id: 1}"));
+            capture(Store.MONGODB, "wrapped");
+        } finally {
+            logger.removeHandler(handler);
+            handler.close();
+        }
+        assertThat(output.toString(UTF_8)).contains("Connector wrapped", "unwrap.key=true");
+    }
+
+    @Test
+    void aNegativeTimeInsideJsonKeepsItsSign() throws Exception {
+        pipelines.execute(
+                Store.MYSQL,
+                "CREATE TABLE signs (id int PRIMARY KEY, j json)",
+                "INSERT INTO signs VALUES (1, NULL)");
+        String topic = capture(Store.MYSQL, "signs");
+        pipelines.execute(
+                Store.MYSQL,
+                "UPDATE signs SET j = json_array(TIME '-130:01:02.5', TIME '-00:00:01', TIME"
+                        + " '10:00:00')");
+        assertThat(pipelines.broker.read(topic, 2).getLast().value().replace("\\", ""))
+                .contains("[\"-130:01:02.5\",\"-00:00:01\",\"10:00:00\"]");
+    }
+
+    @Test
+    @Tag("deep")
+    void aCascadingForeignKeyOfMariaDbIsReported() throws Exception {
+        pipelines.execute(
+                Store.MARIADB,
+                "CREATE TABLE parent (id int PRIMARY KEY)",
+                "CREATE TABLE child (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES parent (id)"
+                        + " ON DELETE CASCADE)",
+                "INSERT INTO parent VALUES (1)",
+                "INSERT INTO child VALUES (1)");
+        capture(Store.MARIADB, "child");
+        assertReported("child", 1, "[shop.child]", "CASCADE");
+    }
+
+    @Test
+    @Tag("deep")
+    void anIntervalThatTheDriverCannotReadIsNamedAsTheCause() throws Exception {
+        postgres("CREATE TABLE eons AS SELECT interval '2562047788:00:00' AS length");
+        pipelines.capture(Store.POSTGRESQL, "eons");
+        assertThat(pipelines.broker.awaitState("eons", "FAILED").toString())
+                .contains("an interval of more than");
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What went wrong in Debezium, in plain words with what to do. */
 public final class Failures {
@@ -116,7 +117,21 @@ public final class Failures {
                             "set snapshot.mode=recovery once to read the definitions of the tables"
                                     + " anew"));
 
+    private static final Known LONG_INTERVAL =
+            new Known(
+                    "",
+                    false,
+                    "PostgreSQL's driver cannot read an interval of more than 2147483647 hours:"
+                            + " store it in days with justify_hours, or poll with connector-jdbc");
+
     private Failures() {}
+
+    /** The message of this failure names only the number, so it is recognized by its origin. */
+    private static boolean isLongInterval(Throwable cause) {
+        return cause instanceof NumberFormatException
+                && Stream.of(cause.getStackTrace())
+                        .anyMatch(it -> it.getClassName().equals("org.postgresql.util.PGInterval"));
+    }
 
     /** What the broker is to be told. */
     public static Exception explain(Throwable failure) {
@@ -128,6 +143,9 @@ public final class Failures {
             deepest = cause;
             retriable |= passing(cause);
             String text = String.valueOf(cause.getMessage());
+            if (isLongInterval(cause)) {
+                known = LONG_INTERVAL;
+            }
             for (Known each : KNOWN) {
                 if (each.text().matcher(text).find()) {
                     known = each;

@@ -87,16 +87,27 @@ public final class ExactSnapshotQuery implements SnapshotQuery, BeanRegistryAwar
             // In the session's zone, the hour before the clocks go back reads like the next one.
             return "NULLIF(UNIX_TIMESTAMP(" + quoted + "), 0)";
         }
-        if (modes.isoTimes()
-                && column.typeName().equalsIgnoreCase("DATETIME")
-                && !skippedHours.isEmpty()) {
-            // Debezium would move these times by an hour, but passes ISO 8601 text through.
-            return "IF(DATE_FORMAT(%1$s, '%%Y-%%m-%%dT%%H:00') IN (%2$s), REPLACE(%1$s, ' ', 'T'), %1$s)"
-                    .formatted(quoted, skippedHours);
+        if (modes.isoTimes() && column.typeName().equalsIgnoreCase("DATETIME")) {
+            // Debezium would move the times that the Gregorian reform or the broker's zone skips,
+            // and those of the year 0, but passes ISO 8601 text through.
+            String moved = movedDays(quoted);
+            if (!skippedHours.isEmpty()) {
+                moved +=
+                        " OR DATE_FORMAT(%s, '%%Y-%%m-%%dT%%H:00') IN (%s)"
+                                .formatted(quoted, skippedHours);
+            }
+            return "IF(%2$s, REPLACE(%1$s, ' ', 'T'), %1$s)".formatted(quoted, moved);
         }
         return modes.literals() && column.typeName().equalsIgnoreCase("YEAR")
                 ? quoted + " + 0"
                 : quoted;
+    }
+
+    /** Returns a condition for the days that the Gregorian reform skips, and for the year 0. */
+    private static String movedDays(String quoted) {
+        return ("(%1$s >= '1582-10-05' AND %1$s < '1582-10-15')"
+                        + " OR (YEAR(%1$s) = 0 AND MONTH(%1$s) > 0 AND DAY(%1$s) > 0)")
+                .formatted(quoted);
     }
 
     /**

@@ -16,6 +16,10 @@ import io.debezium.relational.RelationalTableFilters;
 import io.debezium.relational.TableId;
 import io.debezium.relational.Tables.TableFilter;
 
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,6 +54,18 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
                             + NAME,
                     Pattern.CASE_INSENSITIVE | Pattern.DOTALL | Pattern.UNICODE_CHARACTER_CLASS);
 
+    /** Exists since MySQL 9.6, which logs the effects of foreign keys unless it is on. */
+    private static final String NATIVE_FOREIGN_KEYS =
+            "SHOW GLOBAL VARIABLES LIKE 'innodb_native_foreign_keys'";
+
+    private static final String CASCADING_TABLES =
+            """
+            SELECT DISTINCT constraint_schema, table_name FROM information_schema.referential_constraints
+            WHERE delete_rule IN ('CASCADE', 'SET NULL') OR update_rule IN ('CASCADE', 'SET NULL')\
+            """;
+
+    private static final int MAX_NAMED = 10;
+
     private final TableFilter captured;
 
     /** The captured tables of the statement whose row events are being read. */
@@ -66,6 +82,36 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
                                 TableId::toString,
                                 true)
                         .dataCollectionFilter();
+    }
+
+    /**
+     * Reports the captured tables whose rows a foreign key can change without a trace in the log.
+     */
+    void checkForeignKeys(Connection database) throws SQLException {
+        List<TableId> cascading = new ArrayList<>();
+        try (Statement statement = database.createStatement()) {
+            try (ResultSet variable = statement.executeQuery(NATIVE_FOREIGN_KEYS)) {
+                if (variable.next() && variable.getString(2).equalsIgnoreCase("OFF")) {
+                    return;
+                }
+            }
+            try (ResultSet rows = statement.executeQuery(CASCADING_TABLES)) {
+                while (rows.next() && cascading.size() < MAX_NAMED) {
+                    var table = new TableId(rows.getString(1), null, rows.getString(2));
+                    if (captured.isIncluded(table)) {
+                        cascading.add(table);
+                    }
+                }
+            }
+        }
+        if (!cascading.isEmpty()) {
+            report(
+                    "the rows of "
+                            + cascading
+                            + " that a foreign key changes with CASCADE or SET NULL are not"
+                            + " captured, because the server does not log them; give the copies the"
+                            + " same foreign keys");
+        }
     }
 
     @Override
@@ -131,7 +177,7 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
         }
     }
 
-    private synchronized void report(String reason) {
+    synchronized void report(String reason) {
         if (reasons.size() < MAX_REASONS) {
             reasons.add(reason);
         }

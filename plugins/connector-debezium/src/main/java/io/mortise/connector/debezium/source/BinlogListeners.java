@@ -5,13 +5,17 @@ package io.mortise.connector.debezium.source;
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.BinaryLogClient.EventListener;
 
-import io.mortise.connector.debezium.columns.Latin1Rows;
+import io.mortise.connector.debezium.columns.ExactRows;
 
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceTask;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.reflect.Field;
+import java.sql.Connection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Adds listeners to the client with which a task of Debezium reads a binary log. Debezium has no
@@ -25,20 +29,26 @@ final class BinlogListeners {
      *
      * @throws RetriableException if the task did not start, or if its thread registered first
      */
-    static void install(SourceTask task, BinlogGaps gaps) throws ReflectiveOperationException {
-        Object factory = field(field(task, "coordinator"), "changeEventSourceFactory");
+    static void install(SourceTask task, BinlogGaps gaps, Map<String, String> settings)
+            throws ReflectiveOperationException {
+        Object factory = factory(task);
         if (!(field(factory, "binaryLogClient") instanceof BinaryLogClient client)) {
             throw new RetriableException("Debezium could not start; the broker's log says why");
         }
-        EventListener latin1 =
-                Class.forName(Latin1Rows.class.getName(), true, task.getClass().getClassLoader())
+        EventListener rows =
+                Class.forName(ExactRows.class.getName(), true, task.getClass().getClassLoader())
                         .asSubclass(EventListener.class)
-                        .getConstructor(Object.class)
-                        .newInstance(field(factory, "schema"));
+                        .getConstructor(
+                                Object.class, BinaryLogClient.class, Map.class, Consumer.class)
+                        .newInstance(
+                                field(factory, "schema"),
+                                client,
+                                settings,
+                                (Consumer<String>) gaps::report);
         client.registerEventListener(gaps);
-        client.registerEventListener(latin1);
+        client.registerEventListener(rows);
         if (client.getEventListeners().stream()
-                .takeWhile(it -> !it.equals(latin1))
+                .takeWhile(it -> !it.equals(rows))
                 .anyMatch(
                         it ->
                                 it.getClass()
@@ -46,6 +56,22 @@ final class BinlogListeners {
                                         .contains("BinlogStreamingChangeEventSource$"))) {
             throw new RetriableException("Debezium began to read the binary log too early");
         }
+    }
+
+    /** Lets {@code gaps} read the catalog, through a new connection with the task's settings. */
+    static void checkCatalog(SourceTask task, BinlogGaps gaps) throws Exception {
+        Object connections = Objects.requireNonNull(field(factory(task), "connectionFactory"));
+        try (var database = (AutoCloseable) call(connections, "newConnection")) {
+            gaps.checkForeignKeys((Connection) call(database, "connection"));
+        }
+    }
+
+    private static Object call(Object owner, String method) throws ReflectiveOperationException {
+        return owner.getClass().getMethod(method).invoke(owner);
+    }
+
+    private static @Nullable Object factory(SourceTask task) throws ReflectiveOperationException {
+        return field(field(task, "coordinator"), "changeEventSourceFactory");
     }
 
     private static @Nullable Object field(@Nullable Object owner, String name)

@@ -102,20 +102,43 @@ final class DebeziumTask implements SourceTask {
                                     .newInstance();
                     made.initialize(new Positions(settings));
                     task = made;
-                    made.start(settings);
                     if (database == Database.MYSQL || database == Database.MARIADB) {
                         binlogGaps = new BinlogGaps(settings);
-                        BinlogListeners.install(made, binlogGaps);
+                    }
+                    made.start(settings);
+                    if (binlogGaps != null) {
+                        BinlogListeners.install(made, binlogGaps, settings);
+                        checkCatalog(made, binlogGaps);
                     }
                     return made;
                 });
         check = new ConnectionCheck(database, loader, settings, context.plugin().clock());
+        if (database == Database.MONGODB
+                && context.settings().flag(SourceSettings.UNWRAP)
+                && !context.settings().flag(SourceSettings.UNWRAP_KEY)) {
+            LOG.warn(
+                    "Connector {} writes Debezium's keys, which a sink that takes ids from keys"
+                            + " stores in place of the _id; set unwrap.key=true to keep the _id",
+                    context.connector());
+        }
         List<String> added = AddedTables.update(context.journal("table-lists"), context.settings());
         if (!added.isEmpty()
                 && !positions.isEmpty()
                 && !SourceSettings.copiesNothing(context.settings())
                 && !"always".equalsIgnoreCase(settings.get("snapshot.mode"))) {
             reportUncopiedRows(added);
+        }
+    }
+
+    /** A failed check does not end a task that works, for example at the limit of connections. */
+    private void checkCatalog(org.apache.kafka.connect.source.SourceTask started, BinlogGaps gaps) {
+        try {
+            BinlogListeners.checkCatalog(started, gaps);
+        } catch (Exception failure) {
+            LOG.warn(
+                    "Connector {} cannot check the foreign keys of its tables: {}",
+                    context.connector(),
+                    Failures.explain(failure).getMessage());
         }
     }
 

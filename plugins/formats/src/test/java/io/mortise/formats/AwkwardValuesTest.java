@@ -9,9 +9,13 @@ import static io.mortise.formats.FormatTesting.toJson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.TextFormat;
 
+import io.mortise.connector.testing.AwkwardValues;
+import io.mortise.formats.wire.Json;
 import io.mortise.spi.connector.RecordFormat;
 
 import org.junit.jupiter.api.Test;
@@ -161,5 +165,12 @@ class AwkwardValuesTest {
             assertThatThrownBy(() -> fromJson(format, "{\"n\":1,\"n\":2}"))
                     .hasMessageContaining("Duplicate field 'n'");
         }
+    }
+
+    @Test
+    void overlongUtf8IsRejectedAndUtf16IsStillRead() {
+        assertThatThrownBy(() -> Json.read(AwkwardValues.overlongJson()))
+                .hasMessageContaining("Invalid UTF-8");
+        assertThat(Json.read("\"Á\"".getBytes(UTF_16)).asText()).isEqualTo("Á");
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.connector.testing.AwkwardValues;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
@@ -201,5 +202,14 @@ final class FileSinkTest extends SinkConnectorTck {
                                 "{\"a\":0.00000000,\"b\":-0.0,\"c\":[0.0000001,true]}",
                                 "{\"a\":1,\"a\":2}"))
                 .containsExactly("a,b,c", "0.00000000,-0.0,\"[0.0000001,true]\"");
+    }
+
+    @Test
+    void overlongUtf8IsRejected() throws Exception {
+        try (var harness = new SinkHarness(connector(), "overlong", settings(), "overlong");
+                var run = harness.task()) {
+            harness.append(0, 0, null, AwkwardValues.overlongJson());
+            assertThatThrownBy(run::finish).hasMessageContaining("Invalid UTF-8");
+        }
     }
 }

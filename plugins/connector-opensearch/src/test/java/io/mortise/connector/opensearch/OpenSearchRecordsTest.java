@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpServer;
 
 import io.mortise.connector.opensearch.mapping.ActionMapper;
 import io.mortise.connector.opensearch.sink.OpenSearchSink;
+import io.mortise.connector.testing.AwkwardValues;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.SharedServer;
 import io.mortise.connector.testing.TlsCheck;
@@ -510,5 +511,34 @@ class OpenSearchRecordsTest {
             assertThat(broker.read("dead", 2)).hasSize(2);
             assertThat(sources(topic)).containsExactly("{\"s\":\"new\"}");
         }
+    }
+
+    @Test
+    void overlongUtf8IsRejected() throws Exception {
+        var settings = Map.of("connection.url", server.url());
+        try (var harness = new SinkHarness(new OpenSearchSink(), topic, settings, topic);
+                SinkRun run = harness.task()) {
+            harness.append(0, 0, null, AwkwardValues.overlongJson());
+            assertThatThrownBy(run::finish).hasMessageContaining("Invalid UTF-8");
+        }
+    }
+
+    @Test
+    void aSecondBrokerWithTheSameNamesReplacesNoDocument(@TempDir Path data) throws Exception {
+        for (String site : List.of("1", "2")) {
+            try (var broker = ConnectorBroker.start(data.resolve(site), "connector-opensearch")) {
+                broker.topic(topic, 1);
+                broker.produce(topic, null, "{\"site\":" + site + "}");
+                broker.connector(
+                        "sites",
+                        "connector-opensearch",
+                        topic,
+                        "{\"connection.url\": \"%s\"}".formatted(server.url()));
+                ConnectorBroker.await(
+                        () -> broker.status("sites").path("written").asInt() == 1,
+                        () -> "broker " + site + " has not written its record");
+            }
+        }
+        assertThat(sources(topic)).containsExactly("{\"site\":1}", "{\"site\":2}");
     }
 }

@@ -468,4 +468,36 @@ class RedisRecordsTest {
                     .containsPattern("mortise-in@[0-9a-f]{16}");
         }
     }
+
+    @Test
+    void overlongUtf8IsRejected() throws Exception {
+        var settings = Map.of("connection.uri", server.uri(), "redis.type", "hash");
+        try (var harness = new SinkHarness(new RedisSink(), topic, settings, topic);
+                SinkRun run = harness.task()) {
+            harness.append(0, 0, "k", AwkwardValues.overlongJson());
+            assertThatThrownBy(run::finish).hasMessageContaining("Invalid UTF-8");
+        }
+    }
+
+    @Test
+    void aSecondBrokerWithTheSameNamesSkipsNoRecord(@TempDir Path data) throws Exception {
+        for (String site : List.of("first", "second")) {
+            try (var broker = ConnectorBroker.start(data.resolve(site), "connector-redis")) {
+                broker.topic(topic, 1);
+                broker.produce(topic, null, site);
+                broker.connector(
+                        "sites",
+                        "connector-redis",
+                        topic,
+                        """
+                        {"connection.uri": "%s", "redis.type": "list", "redis.key": "%s"}
+                        """
+                                .formatted(server.uri(), topic));
+                ConnectorBroker.await(
+                        () -> broker.status("sites").path("written").asInt() == 1,
+                        () -> "the " + site + " broker has not written its record");
+            }
+        }
+        assertThat(server.ask(Command.LRANGE, topic, "0", "-1")).hasToString("[first, second]");
+    }
 }

@@ -114,7 +114,7 @@ final class RecordLines implements ObjectFormat {
 
     /** Copies a value without its white space. Numbers keep their text. */
     private static void copy(byte[] value, JsonGenerator to) throws IOException, UnfitException {
-        try (JsonParser parser = JSON.createParser(value)) {
+        try (JsonParser parser = StrictUtf8.parser(JSON, value)) {
             JsonToken first = parser.nextToken();
             if (first == null) {
                 throw new UnfitException("its value is empty, which is no JSON");

@@ -41,7 +41,8 @@ final class RecordValues {
     /** A JSON object whose numbers keep their digits. */
     static JsonNode object(SinkRecord record) throws UnfitException {
         JsonNode value;
-        try (var parser = new SignedZeroParser(READER.createParser(bytes(record)))) {
+        try (var parser =
+                new SignedZeroParser(StrictUtf8.parser(READER.getFactory(), bytes(record)))) {
             value = READER.readTree(parser);
         } catch (IOException | NumberFormatException malformed) {
             throw noJson(malformed);

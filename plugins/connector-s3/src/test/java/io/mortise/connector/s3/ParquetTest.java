@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.connector.testing.AwkwardValues;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
@@ -163,5 +164,27 @@ class ParquetTest {
         }
         assertThat(DuckDb.query(folder, object.finish(), "select d from $file"))
                 .containsExactly("2026-03-29");
+    }
+
+    @Test
+    void overlongUtf8IsRejectedInEveryFormat() throws Exception {
+        var record =
+                new SinkRecord("t", "t", 0, 0, 0, null, AwkwardValues.overlongJson(), List.of());
+        var json = new RecordLines(new Settings(Map.of("object.format", "json")));
+        var csv = new RecordLines(new Settings(Map.of("object.format", "csv", "csv.columns", "s")));
+        for (var object : List.of(begin("s:string", "none"), json.begin(), csv.begin())) {
+            assertThatThrownBy(() -> object.add(record)).hasMessageContaining("Invalid UTF-8");
+        }
+    }
+
+    @Test
+    void anUnpairedSurrogateIsEscapedInJsonAndRejectedInCsv() throws Exception {
+        String value = "{\"s\":\"cut \\uD83D\"}";
+        var json = new RecordLines(new Settings(Map.of("object.format", "json"))).begin();
+        json.add(record(0, value));
+        assertThat(json.finish()).asString(UTF_8).isEqualTo(value + "\n");
+        var csv = new RecordLines(new Settings(Map.of("object.format", "csv", "csv.columns", "s")));
+        assertThatThrownBy(() -> csv.begin().add(record(0, value)))
+                .isInstanceOf(UnfitException.class);
     }
 }

@@ -42,7 +42,8 @@ public final class Json {
      * @throws IllegalArgumentException it is no JSON
      */
     public static JsonNode read(byte[] bytes) {
-        try (JsonParser parser = new SignedZeroParser(MAPPER.createParser(bytes))) {
+        try (JsonParser parser =
+                new SignedZeroParser(StrictUtf8.parser(MAPPER.getFactory(), bytes))) {
             JsonNode value = MAPPER.readTree(parser);
             return value == null ? NODES.missingNode() : value;
         } catch (JsonProcessingException e) {

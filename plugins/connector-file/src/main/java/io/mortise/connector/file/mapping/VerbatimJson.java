@@ -31,7 +31,7 @@ final class VerbatimJson {
      * @throws IOException if the bytes are not one JSON value, or an object repeats a name
      */
     static JsonNode read(byte[] bytes) throws IOException {
-        try (JsonParser parser = JSON.createParser(bytes)) {
+        try (JsonParser parser = StrictUtf8.parser(JSON, bytes)) {
             if (parser.nextToken() == null) {
                 throw new JsonParseException(parser, "it is empty");
             }

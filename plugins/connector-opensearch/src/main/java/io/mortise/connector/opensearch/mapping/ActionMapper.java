@@ -194,7 +194,7 @@ public final class ActionMapper {
     /** On one line, with all digits. */
     private void body(SinkRecord source, ByteArrayOutputStream lines) throws IOException {
         boolean update = method.equals(SinkSettings.UPSERT);
-        try (JsonParser in = JSON.createParser(source.value());
+        try (JsonParser in = StrictUtf8.parser(JSON, source.value());
                 JsonGenerator out = generator(lines)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("its value is not a JSON object");

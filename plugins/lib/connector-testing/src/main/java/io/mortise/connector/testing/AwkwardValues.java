@@ -116,4 +116,9 @@ public final class AwkwardValues {
             }
         }
     }
+
+    /** Returns the JSON object {"s":"A"} with the letter in an overlong, invalid form of UTF-8. */
+    public static byte[] overlongJson() {
+        return new byte[] {'{', '"', 's', '"', ':', '"', (byte) 0xC1, (byte) 0x81, '"', '}'};
+    }
 }

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.http.source.HttpSource;
 import io.mortise.connector.testing.AwkwardValues;
+import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.connector.SourceConnectorTck;
@@ -142,6 +143,22 @@ class IngestKitTest extends SourceConnectorTck {
             give(numbers);
             run.bring(records -> records.size() >= numbers.size());
             assertThat(source.records().stream().map(this::number).toList()).isEqualTo(numbers);
+        }
+    }
+
+    /** Without its answer, the sender would repeat a request that is already stored. */
+    @Test
+    void aRequestThatIsCommittedJustBeforeAStopIsAnswered() throws Exception {
+        try (var source = new SourceHarness(connector(), "stopping", settings());
+                var run = source.task()) {
+            run.start();
+            try (Socket socket = post("Content-Type: text/plain", new byte[1])) {
+                List<SourceRecord> polled = new ArrayList<>();
+                ConnectorBroker.await(() -> polled.addAll(run.poll()), () -> "no request arrived");
+                run.committed(polled);
+                run.stop();
+                assertThat(socket.getInputStream().readNBytes(12)).asString(UTF_8).endsWith("204");
+            }
         }
     }
 }

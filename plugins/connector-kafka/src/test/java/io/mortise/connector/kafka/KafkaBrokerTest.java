@@ -127,4 +127,26 @@ class KafkaBrokerTest {
             assertThat(read(other, "keyed", 3)).containsExactly("a=1", "b=2", "c=4");
         }
     }
+
+    @Test
+    void aSecondBrokerWithTheSameNamesSkipsNoRecord() throws Exception {
+        try (var other = ConnectorBroker.start(far)) {
+            other.topic("sites", 1);
+            for (String site : List.of("first", "second")) {
+                try (var broker = ConnectorBroker.start(near.resolve(site), PLUGIN)) {
+                    broker.topic("sites", 1);
+                    broker.produce("sites", "k", site);
+                    broker.connector(
+                            "out",
+                            PLUGIN,
+                            "sites",
+                            "{\"bootstrap.servers\": \"%s\"}".formatted(other.bootstrap()));
+                    ConnectorBroker.await(
+                            () -> broker.status("out").path("written").asInt() == 1,
+                            () -> "the " + site + " broker has not written its record");
+                }
+            }
+            assertThat(read(other, "sites", 2)).containsExactly("k=first", "k=second");
+        }
+    }
 }

@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.SourceRecord;
@@ -170,6 +174,31 @@ class MqttFaultsTest {
             }
         } catch (IOException closed) {
             // The sink has disconnected.
+        }
+    }
+
+    /** The harness gives a task its plain name, as the broker does for a connector of 0.4.0. */
+    @Test
+    void aConnectorOfAnEarlierReleaseResumesItsSession() throws Exception {
+        try (var server = new Mosquitto()) {
+            Mqtt5BlockingClient earlier =
+                    Mqtt5Client.builder()
+                            .identifier("mortise-in-0")
+                            .serverHost("127.0.0.1")
+                            .serverPort(server.port())
+                            .buildBlocking();
+            earlier.connectWith().noSessionExpiry().send();
+            earlier.subscribeWith().topicFilter("#").qos(MqttQos.AT_LEAST_ONCE).send();
+            earlier.disconnect();
+            server.publish(List.of("t"), List.of("during the upgrade"));
+            try (var harness =
+                            new SourceHarness(new MqttSource(), "in", Map.of("url", server.url()));
+                    var run = harness.task()) {
+                run.bring(records -> !records.isEmpty());
+                assertThat(harness.records().getFirst().value())
+                        .asString(UTF_8)
+                        .isEqualTo("during the upgrade");
+            }
         }
     }
 }

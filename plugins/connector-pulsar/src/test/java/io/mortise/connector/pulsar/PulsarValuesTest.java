@@ -173,4 +173,19 @@ class PulsarValuesTest {
                             it -> assertThat(it.firstUnwritten().offset()).isOne());
         }
     }
+
+    /** The harness gives a task its plain name, as the broker does for a connector of 0.4.0. */
+    @Test
+    void aConnectorOfAnEarlierReleaseKeepsItsSubscription() throws Exception {
+        var settings = Map.of("service.url", url, "pulsar.topics", "upgraded", "start", "latest");
+        try (var client = PulsarClient.builder().serviceUrl(url).build();
+                var producer = client.newProducer().topic("upgraded").create();
+                var source = new SourceHarness(new PulsarSource(), "earlier", settings);
+                var run = source.task()) {
+            client.newConsumer().topic("upgraded").subscriptionName("earlier").subscribe().close();
+            producer.send(new byte[] {1});
+            run.bring(records -> !records.isEmpty());
+            assertThat(source.records().getFirst().value()).containsExactly(1);
+        }
+    }
 }

@@ -263,7 +263,7 @@ final class PluginTransactionTest {
         run(10);
         worker.consumer.release(worker.tags.get(0L));
         assertThatThrownBy(() -> await(worker.passOn(0).commit()))
-                .hasMessageContaining("not its consumer's any more");
+                .hasMessageContaining("no longer held by its consumer");
         assertThat(read("a")).isEmpty();
     }
 
@@ -303,7 +303,7 @@ final class PluginTransactionTest {
         ByteBuf large = Unpooled.wrappedBuffer(new byte[Transaction.MOST_BYTES]);
 
         assertThatThrownBy(() -> transaction.append(topic("a"), 0, null, large, List.of()))
-                .hasMessageContaining("at most " + Transaction.MOST_BYTES + " bytes");
+                .hasMessageContaining("maximum size of " + Transaction.MOST_BYTES + " bytes");
         assertThatThrownBy(() -> transaction.append(topic("a"), 1, null, null, List.of()))
                 .hasMessageContaining("no partition 1");
 

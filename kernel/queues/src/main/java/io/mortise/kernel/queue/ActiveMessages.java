@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * The active messages of one queue in one partition: those that wait, are with consumers or are not
- * due. What a message has beyond its offset ({@link MessageAttributes}) is remembered only where it
- * has something. Used on the lane.
+ * The active messages of one queue in one partition: those that are ready, in flight or delayed.
+ * {@link MessageAttributes} are kept only for messages that have any. Confined to the queue's
+ * executor ({@link QueueLane}).
  */
 final class ActiveMessages extends MessageSource {
-    /** What it took to become durable is no time that a message has waited in its queue(). */
+    /**
+     * Grace period for the expiry of a new message, because the time that it took to become durable
+     * does not count as time spent in the queue.
+     */
     private static final long AT_ONCE_MILLIS = 100;
 
     private final Backlog backlog;
@@ -28,7 +31,7 @@ final class ActiveMessages extends MessageSource {
     private final InFlightMessages inFlight;
     private @Nullable MessageAttributes messageAttributes;
 
-    /** Null: messages of a key may be with several consumers. */
+    /** Null if the queue is not ordered by key. */
     private @Nullable KeyOrder order;
 
     /** Null until the first message is leased. */
@@ -66,7 +69,10 @@ final class ActiveMessages extends MessageSource {
         }
     }
 
-    /** Has those wait elsewhere that have a priority, or are not due. */
+    /**
+     * Restores the stored attributes, and moves delayed and prioritized messages out of {@code
+     * left} into their own sets.
+     */
     private void restore(Offsets left, ByteBuf stored) {
         MessageAttributes read = made();
         read.read(stored.duplicate(), queue().limits(), left);
@@ -108,12 +114,12 @@ final class ActiveMessages extends MessageSource {
         return inFlight;
     }
 
-    /** Null: no message has any. */
+    /** Returns the message attributes, or null if no message has needed any. */
     @Nullable MessageAttributes messageAttributes() {
         return messageAttributes;
     }
 
-    /** The same, made if need be. */
+    /** Returns the message attributes, creating them if necessary. */
     MessageAttributes made() {
         MessageAttributes known = messageAttributes;
         if (known == null) {
@@ -123,12 +129,13 @@ final class ActiveMessages extends MessageSource {
         return known;
     }
 
-    // What belongs to the queue().
+    // Arrival, expiry and overflow.
 
     /**
-     * A message of the queue().
+     * Adds a message to the queue.
      *
-     * @param live whether it has just been published: somebody may get it at once
+     * @param live true if the message has just been published, so that it may be delivered
+     *     immediately
      */
     void arrive(RecordView record, boolean live) {
         if (MessageAttributes.has(queue().limits(), record)) {
@@ -148,7 +155,10 @@ final class ActiveMessages extends MessageSource {
         }
     }
 
-    /** Whether nothing waits before a message that has just come. */
+    /**
+     * Returns true if a new message may be delivered immediately: no message is ahead of it and the
+     * queue's limits allow a delivery.
+     */
     private boolean atOnce() {
         if (queue().isFifo()) {
             return queue().limits().ready() == 0 && !dispatcher().isSearching() && !queue().full();
@@ -168,7 +178,7 @@ final class ActiveMessages extends MessageSource {
     }
 
     /**
-     * It takes its place among those that wait.
+     * Adds a message to the ready messages, at the position of its offset.
      *
      * @param startMillis see {@link ReadyQueue#add}
      */
@@ -198,7 +208,7 @@ final class ActiveMessages extends MessageSource {
 
     private boolean expired(long offset) {
         if (inFlight.has(offset) || made().dues.contains(offset)) {
-            return false; // it may come back
+            return false; // Check again later: the message may become ready.
         }
         if (lines.of(made().priority(offset)).remove(offset)) {
             die(offset, DeathReason.EXPIRED);
@@ -206,13 +216,16 @@ final class ActiveMessages extends MessageSource {
         return true;
     }
 
-    /** When the message came that waits for the longest time; {@link Long#MAX_VALUE}: none does. */
+    /**
+     * Returns the arrival number of the oldest ready message, or {@link Long#MAX_VALUE} if no
+     * message is ready.
+     */
     long oldestArrival() {
         ReadyQueue oldest = lines.oldest(made());
         return oldest == null ? Long.MAX_VALUE : made().arrival(oldest.first());
     }
 
-    /** The queue is full: that message is dead. */
+    /** Drops the oldest ready message if the queue exceeds its length limit. */
     void dropOldest() {
         ReadyQueue oldest = lines.oldest(made());
         if (oldest != null) {
@@ -231,7 +244,7 @@ final class ActiveMessages extends MessageSource {
         return true;
     }
 
-    /** Nobody is to have a message that neither waits nor is with a consumer. */
+    /** Dead-letters or discards a message that is neither ready nor in flight. */
     private void die(long offset, DeathReason reason) {
         queue().counters().died(reason);
         if (options().keepsDead()) {
@@ -242,7 +255,7 @@ final class ActiveMessages extends MessageSource {
         }
     }
 
-    // Handing out.
+    // Dispatching.
 
     @Override
     boolean waits() {
@@ -302,7 +315,10 @@ final class ActiveMessages extends MessageSource {
         return hands && hand(from, record);
     }
 
-    /** Gives a message to a consumer that has room; where keys keep their order, it may go. */
+    /**
+     * Delivers a message to a consumer that has capacity. If the queue is ordered by key, the
+     * caller must have checked that the key order allows it.
+     */
     private boolean hand(@Nullable ReadyQueue from, RecordView record) {
         if (queue().limits().saturated()) {
             return false;
@@ -318,7 +334,7 @@ final class ActiveMessages extends MessageSource {
             from.remove(record.offset());
         }
         if (taken && !inFlight.has(record.offset())) {
-            done(record.offset()); // nobody may read it
+            done(record.offset()); // No consumer is authorized to read the message.
         }
         return taken;
     }
@@ -364,7 +380,7 @@ final class ActiveMessages extends MessageSource {
         return messageAttributes == null ? 0 : messageAttributes.sizeBytes(offset);
     }
 
-    // With consumers.
+    // In-flight messages.
 
     @Override
     void handOut(long offset, AttachedConsumer consumer) {
@@ -461,7 +477,7 @@ final class ActiveMessages extends MessageSource {
         }
     }
 
-    /** It came back once more. */
+    /** Increments a message's return count and marks the change for storing. */
     void countReturn(long offset) {
         int count = inFlight.comeBack(offset);
         queue().counters().returned.add(1);
@@ -471,9 +487,9 @@ final class ActiveMessages extends MessageSource {
         backlog.changed();
     }
 
-    // The whole of it.
+    // Operations on all messages.
 
-    /** The queue's options have changed. */
+    /** Applies the queue's changed options. */
     void change() {
         updateOrder();
         lines.lower(options().maxPriority());
@@ -481,7 +497,7 @@ final class ActiveMessages extends MessageSource {
         dispatcher().waits(this);
     }
 
-    /** How many there are. */
+    /** Returns the number of ready, in-flight and delayed messages. */
     long size() {
         return lines.size() + inFlight.inFlight().size() + delayed();
     }
@@ -490,14 +506,17 @@ final class ActiveMessages extends MessageSource {
         return messageAttributes == null ? 0 : messageAttributes.dues.size();
     }
 
-    /** The log was cut there. */
+    /**
+     * Removes the leased, ready and delayed messages at or after {@code end} when the log is
+     * truncated.
+     */
     void cut(long end) {
         cutLeases(end);
         lines.remove(end, Long.MAX_VALUE);
         queue().limits().delayed(messageAttributes == null ? 0 : -messageAttributes.cut(end));
     }
 
-    /** Nothing is read any more. */
+    /** Cancels the timers and subtracts these messages from the queue's counts. */
     void end() {
         if (leases != null) {
             leases.close();
@@ -511,7 +530,7 @@ final class ActiveMessages extends MessageSource {
         }
     }
 
-    /** What it takes in memory, about. */
+    /** Returns the estimated heap usage in bytes. */
     long sizeBytes() {
         long[] bytes = {inFlight.sizeBytes()};
         lines.each(each -> bytes[0] += each.sizeBytes());
@@ -519,7 +538,7 @@ final class ActiveMessages extends MessageSource {
         return bytes[0] + (messageAttributes == null ? 0 : messageAttributes.memoryBytes());
     }
 
-    /** Takes no more room than it must. */
+    /** Frees the memory of empty offset sets. */
     void trim() {
         lines.each(Offsets::trim);
         inFlight.inFlight().trim();

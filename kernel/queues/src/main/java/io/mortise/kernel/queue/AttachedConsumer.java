@@ -18,11 +18,12 @@ import java.util.ArrayDeque;
 import java.util.function.Predicate;
 
 /**
- * One consumer as the {@link Dispatcher} sees it. Used on the lane but for {@link #wanted} and
- * {@link #settled}.
+ * The queue-side state of one consumer, as used by the {@link Dispatcher}. Confined to the queue's
+ * executor ({@link QueueLane}). Only {@link #wanted} and {@link #settled} are called from the
+ * consumer's event loop.
  */
 final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
-    /** On their way to one consumer's loop: as many may wait there at most. */
+    /** The maximum number of messages sent to a consumer's event loop but not yet accepted. */
     private static final int MAX_UNDER_WAY = 512;
 
     private static final long MAX_BYTES_UNDER_WAY = 256 * 1024;
@@ -36,15 +37,20 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     private @Nullable DeliveryBatch filling;
     private int prefetch;
 
-    /** How often it asked for one message, and how often it got one or was told that none is. */
+    /**
+     * The number of single-message requests; {@code answered} counts those that got a message or an
+     * empty result.
+     */
     private long asked;
 
     private long answered;
 
-    /** For those up to this one it is known that nothing more will turn up. */
+    /**
+     * Single-message requests up to this number have searched the log and may get an empty result.
+     */
     private long lookedUp;
 
-    /** What the next {@link ConsumerCommands.Kind#RENEW} is about. */
+    /** The duration for the next {@link ConsumerCommands.Kind#RENEW} or lease command. */
     private long renewMillis;
 
     private long leaseToken;
@@ -56,18 +62,20 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     private boolean cancelled;
     private boolean closed;
 
-    /** Whether it stands among those that have room. */
+    /** True if this consumer is in the list of consumers that have capacity. */
     boolean listed;
 
-    /** When its listener last took messages, as {@link Consumers#nextTurn} counts. */
+    /** The value of {@link Consumers#nextTurn} when the listener last accepted messages. */
     long turn;
 
-    /** Whether it could not take messages when it was its turn, and can now. */
+    /** True if this consumer has resumed after it refused messages on its turn. */
     boolean resumed;
 
     /**
-     * @param forDead whether it sees to dead messages
-     * @param readable what it may read
+     * Creates the queue-side state of a consumer.
+     *
+     * @param forDead true if the consumer receives dead letters
+     * @param readable tests whether the consumer is authorized to read an address
      */
     AttachedConsumer(
             QueueReader queue, boolean forDead, ConsumerEnd end, Predicate<Address> readable) {
@@ -82,7 +90,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         return end.spec();
     }
 
-    /** Where it is shown its messages. */
+    /** Returns the counterpart that runs on the consumer's event loop. */
     ConsumerEnd end() {
         return end;
     }
@@ -91,20 +99,20 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         return forDead ? queue.deadDesk() : queue.dispatcher();
     }
 
-    /** It is there from now on. */
+    /** Registers this consumer with its dispatcher. */
     void attach() {
         dispatcher().consumers().attach(this);
         dispatcher().goOnIfWaiting();
     }
 
-    // From its loop.
+    // Calls from the consumer's event loop.
 
-    /** There is something that it wants. */
+    /** Schedules the processing of the consumer's pending commands. */
     void wanted() {
         queue.lane().execute(this::drain);
     }
 
-    /** Tells {@code then} once what was settled before is durable. */
+    /** Runs {@code then} once all earlier settlements are durable. */
     void settled(Runnable then) {
         queue.lane()
                 .execute(
@@ -119,7 +127,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         goOn();
     }
 
-    /** It may have room, or has given something back. */
+    /** Resumes dispatching after the consumer may have gained capacity or returned a message. */
     private void goOn() {
         dispatcher().consumers().changed(this);
         dispatcher().goOnIfWaiting();
@@ -219,7 +227,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         unsettled.move(from, offset, to, there);
     }
 
-    /** What it has of {@code source} is its no more, and does not come back. */
+    /** Revokes this consumer's unsettled messages from {@code source} without requeueing them. */
     void revoke(MessageSource source) {
         for (int at = unsettled.next(0); at >= 0; at = unsettled.next(at + 1)) {
             if (unsettled.source(at).equals(source)) {
@@ -231,7 +239,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         dispatcher().consumers().changed(this);
     }
 
-    // By when.
+    // Acknowledgement deadlines.
 
     private void renew(int at, long millis) {
         if (at >= 0 && millis == 0) {
@@ -268,7 +276,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         }
     }
 
-    /** A message was not settled in time. */
+    /** Requeues a message whose acknowledgement deadline has passed, and notifies the consumer. */
     @Override
     public void due(long tag) {
         int at = unsettled.find(tag);
@@ -278,7 +286,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         goOn();
     }
 
-    /** Whatever it has is to be settled within {@code millis} from now. */
+    /** Resets the deadline of all unsettled messages to {@code millis} from now; -1 removes it. */
     void changeWithin(long millis) {
         for (int at = unsettled.next(0); at >= 0; at = unsettled.next(at + 1)) {
             disarm(at);
@@ -286,7 +294,9 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         }
     }
 
-    /** The listener took messages: there is room for others on the way. */
+    /**
+     * Records that the listener accepted all messages up to {@code tag}, so that more may be sent.
+     */
     private void taken(long tag) {
         if (tag > takenTag) {
             turn = dispatcher().consumers().nextTurn();
@@ -302,7 +312,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         }
     }
 
-    /** What is on its way is not shown any more. */
+    /** Requeues the messages that were sent after {@code lastTaken} and never accepted. */
     private void takeBack(long lastTaken) {
         taken(lastTaken);
         int at = unsettled.youngest();
@@ -333,9 +343,9 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         dispatcher().consumers().closed(this);
     }
 
-    // From the queue.
+    // Calls from the queue.
 
-    /** Whether it can get a message now. */
+    /** Returns true if this consumer has capacity for a message. */
     boolean room() {
         boolean wanted = takes() || !cancelled && unsettled.size() < prefetch;
         return wanted
@@ -349,12 +359,12 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         return readable.test(address);
     }
 
-    /** Whether it asked for one message. */
+    /** Returns true if a single-message request is pending. */
     boolean takes() {
         return asked > answered;
     }
 
-    /** Whether it gets messages without asking. */
+    /** Returns true if this is a push consumer, which receives messages without requesting each. */
     boolean counted() {
         return !cancelled && spec().prefetch() > 0;
     }
@@ -364,9 +374,10 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     }
 
     /**
-     * Gets a message, sent with {@link #send}; whether it is the first of those.
+     * Adds a message to the batch that {@link #send} sends next.
      *
-     * @param reserved taken: the memory of a large message, or null
+     * @param reserved the memory reservation of a large message, or null; ownership is taken
+     * @return true if the message is the first of its batch
      */
     boolean give(MessageSource source, RecordView record, @Nullable Registration reserved) {
         long offset = record.offset();
@@ -395,7 +406,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         return first;
     }
 
-    /** Sends what it was given in this run. */
+    /** Sends the batch of the current dispatch run to the consumer's event loop. */
     void send() {
         DeliveryBatch deliveryBatch = filling;
         if (deliveryBatch == null) {
@@ -404,7 +415,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         filling = null;
         underWay.add(deliveryBatch);
         if (!end.execute(() -> end.show(deliveryBatch))) {
-            close(takenTag); // its loop has ended without a word
+            close(takenTag); // The consumer's event loop has terminated.
             dispatcher().goOnIfWaiting();
         }
     }
@@ -414,14 +425,14 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         dispatcher().goOn();
     }
 
-    /** Nothing is ready: who asked for one message and got none is told. */
+    /** Completes the pending single-message requests with an empty result. */
     void answer() {
         for (; answered < lookedUp; answered++) {
             end.execute(end::nothingReady);
         }
     }
 
-    /** The queue is gone. */
+    /** Closes this consumer because the queue has ended. */
     void end(Refusal reason) {
         closed = true;
         dropUnderWay();

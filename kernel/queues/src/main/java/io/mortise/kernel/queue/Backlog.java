@@ -12,8 +12,9 @@ import io.mortise.spi.queue.DeathReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one queue stands in one partition: how far it has looked, and which messages are left, alive
- * or dead, as sets of offsets; everything else is done or was never the queue's. Used on the lane.
+ * The state of one queue in one partition: its read position and the offsets of its remaining
+ * active and dead messages. All other records before that position are settled or never belonged to
+ * the queue. Confined to the queue's executor ({@link QueueLane}).
  */
 final class Backlog {
     private final QueueReader queue;
@@ -24,7 +25,7 @@ final class Backlog {
     private @Nullable DeadLetters dead;
     private boolean lost;
 
-    /** Whether it is to be noted. */
+    /** True if this backlog has changes that must be written to the state log. */
     boolean dirty;
 
     Backlog(QueueReader queue, PartitionKey key, Place from) {
@@ -53,12 +54,12 @@ final class Backlog {
         return active;
     }
 
-    /** Null: none is dead. */
+    /** Returns the dead letters, or null if there have been none. */
     @Nullable DeadLetters deadLetters() {
         return dead;
     }
 
-    /** The same, made if need be. */
+    /** Returns the dead letters, creating the empty set if necessary. */
     DeadLetters dead() {
         DeadLetters known = dead;
         if (known == null) {
@@ -68,12 +69,12 @@ final class Backlog {
         return known;
     }
 
-    /** Whether a message was done with, or dead, before the queue came to it. */
+    /** Returns true if a message was already settled or dead before the queue read it. */
     boolean doneBefore(long offset) {
         return progress.doneBefore().contains(offset) || dead != null && dead.contains(offset);
     }
 
-    /** A message is dead, and kept. */
+    /** Keeps a message as a dead letter. */
     void bury(long offset, DeathReason reason) {
         if (queue.notes().durable()) {
             changes.die(DeadLetters.level(reason), offset);
@@ -82,7 +83,7 @@ final class Backlog {
         changed();
     }
 
-    /** Nothing is left of a message, alive or dead. */
+    /** Records that an active or dead message has left the queue for good. */
     void settled(long offset) {
         active.inFlight().forget(offset);
         if (queue.notes().durable()) {
@@ -91,7 +92,10 @@ final class Backlog {
         changed();
     }
 
-    /** Where it reads on behind a start: the log may have lost its end with the power. */
+    /**
+     * Returns the offset at which reading resumes after a restart, and drops the state of records
+     * that the log lost, for example in a power failure.
+     */
     long resumeAt(Partition partition) {
         long end = Progress.end(partition);
         if (progress.unsettled()) {
@@ -112,7 +116,7 @@ final class Backlog {
         return progress.cut(end);
     }
 
-    /** See {@link io.mortise.spi.queue.TopicQueue#seek}; {@code offset} lies in the log. */
+    /** See {@link io.mortise.spi.queue.TopicQueue#seek}; {@code offset} must be within the log. */
     void seek(Feed feed, long offset) {
         active.dispatcher().consumers().revoke(active);
         active.cut(0);
@@ -125,7 +129,7 @@ final class Backlog {
         active.retell();
     }
 
-    /** Whether nothing is left, alive or dead. */
+    /** Returns true if no active or dead message remains. */
     private boolean empty() {
         boolean none = dead == null || dead.size() == 0 && !dead.listed;
         return none
@@ -134,12 +138,12 @@ final class Backlog {
                 && active.inFlight().returns().isEmpty();
     }
 
-    /** Whether it only got what lay elsewhere, and that is done with. */
+    /** Returns true if this backlog only held copied stragglers and all of them are settled. */
     boolean spent() {
         return progress.feed() == null && progress.looked() == Long.MAX_VALUE && empty();
     }
 
-    /** Whether there is nothing to remember but how far it has looked. */
+    /** Returns true if the read position is the only state that must be kept. */
     boolean idle() {
         return empty()
                 && progress.feed() != null
@@ -150,12 +154,12 @@ final class Backlog {
                 && !queue.idleMark().beyond(key, progress.looked());
     }
 
-    /** Whether that was told, too, if anything is. */
+    /** Returns true if this backlog is idle and, for a durable queue, was written as idle. */
     boolean mayRest() {
         return idle() && !dirty && (changes.idle() || !queue.notes().durable());
     }
 
-    /** Its topic is deleted. */
+    /** Closes this backlog because its topic was deleted or it is no longer needed. */
     void lose() {
         lost = true;
         end();
@@ -165,7 +169,7 @@ final class Backlog {
         return lost;
     }
 
-    /** Nothing is read any more. */
+    /** Stops reading and releases the messages. */
     void end() {
         active.end();
         if (dead != null) {
@@ -174,7 +178,7 @@ final class Backlog {
         progress.end();
     }
 
-    // What is noted.
+    // Persistence.
 
     PartitionChanges changes() {
         return changes;
@@ -184,17 +188,22 @@ final class Backlog {
         queue.notes().dirty(this);
     }
 
-    /** Whether a start would have much to look at again. */
+    /**
+     * Returns true if the read position should be stored, so that recovery has less to read again.
+     */
     boolean lookDue() {
         return idle() ? !changes.idle() : changes.lookDue(progress.looked());
     }
 
-    /** Whether an {@link IdleMark} would wrongly say that nothing is left here. */
+    /**
+     * Returns true if the partition is stored as idle but no longer is, so that an {@link IdleMark}
+     * would skip its messages.
+     */
     boolean wokeUp() {
         return changes.idle() && !idle();
     }
 
-    /** Whether it takes less room to say all than what changed. */
+    /** Returns true if a snapshot should be written instead of a delta. */
     boolean wholeDue() {
         long left = active.size() + (dead == null ? 0 : dead.size());
         return changes.wholeDue(left, progress.looked());

@@ -18,27 +18,30 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * How one queue stands in each partition. Most queues have nothing in most partitions for most of
- * the time: such a partition rests, as a row here without a {@link Backlog}. Used on the lane.
+ * The state of one queue in all its partitions. Most queues have no messages in most partitions
+ * most of the time, so such a partition is kept as an {@link IdlePartition} instead of a {@link
+ * Backlog}. Confined to the queue's executor ({@link QueueLane}).
  */
 final class Backlogs {
     /** The heap that an entry of {@link StoredQueue#places} takes. */
     private static final int STORED_PLACE_BYTES = 96;
 
-    /** The stored places of a queue up to this number take no more than the running queue. */
+    /** Up to this many stored partition states take no more heap than the running queue. */
     private static final int COVERED_PLACES = 8;
 
     private final QueueReader queue;
     private Map<PartitionKey, Backlog> busy = Collections.emptyMap();
 
-    /** The others; immutable, as very many queues have this list in common. */
+    /** The idle partitions. The list is immutable because many queues share it. */
     private List<IdlePartition> resting = List.of();
 
     Backlogs(QueueReader queue) {
         this.queue = queue;
     }
 
-    /** How it stands in a partition; null: it knows nothing of it. */
+    /**
+     * Returns a partition's backlog, recreating it if idle, or null if the partition is unknown.
+     */
     @Nullable Backlog get(PartitionKey key) {
         Backlog known = busy.get(key);
         if (known != null) {
@@ -59,12 +62,14 @@ final class Backlogs {
         return busy.containsKey(key) || resting.stream().anyMatch(it -> it.key().equals(key));
     }
 
-    /** The same, but null where it rests. */
+    /** Returns a partition's backlog, or null if the partition is idle or unknown. */
     @Nullable Backlog busy(PartitionKey key) {
         return busy.get(key);
     }
 
-    /** The same; begins at {@code place} if it knows nothing of the partition. */
+    /**
+     * Returns a partition's backlog, creating it from {@code place} if the partition is unknown.
+     */
     Backlog get(PartitionKey key, Place place) {
         Backlog known = get(key);
         if (known == null) {
@@ -81,23 +86,23 @@ final class Backlogs {
         busy.put(made.key(), made);
     }
 
-    /** Those where there is something, or was until lately; some may be removed. */
+    /** Returns a live view, which supports removal, of the backlogs that are not idle. */
     Collection<Backlog> busy() {
         return busy.values();
     }
 
-    /** How many partitions it knows of. */
+    /** Returns the number of known partitions, including idle ones. */
     int size() {
         return busy.size() + resting.size();
     }
 
-    /** All of them. */
+    /** Returns the backlogs of all partitions, recreating those of idle ones. */
     Collection<Backlog> all() {
         wake(any -> true);
         return busy.values();
     }
 
-    /** Those where there may be something, by now. */
+    /** Returns the backlogs that may have messages, including idle ones with unread records. */
     Collection<Backlog> current() {
         wake(it -> it.feed().committed() < it.feed().visibleEnd());
         return busy.values();
@@ -141,12 +146,12 @@ final class Backlogs {
         return busy.values().stream().anyMatch(it -> it.progress().behind());
     }
 
-    /** Wakes those that rest where their topic is gone. */
+    /** Recreates the backlogs of idle partitions whose topic was deleted, for cleanup. */
     void tidy() {
         wake(it -> queue.lane().services().topics().find(it.key().topic()) == null);
     }
 
-    /** Lets those rest where nothing is left. */
+    /** Replaces the backlogs that have no messages left with idle entries. */
     void rest() {
         List<IdlePartition> more = new ArrayList<>(resting);
         for (Backlog each : busy.values()) {
@@ -162,17 +167,17 @@ final class Backlogs {
         }
     }
 
-    /** Sees places. */
+    /** Receives a partition and an offset. */
     interface Visitor {
         void place(PartitionKey key, long offset);
     }
 
-    /** Shows up to where those have looked that rest, to note it. */
+    /** Visits the read position of each idle partition, so that it can be stored. */
     void noteResting(Visitor visitor) {
         resting.forEach(each -> visitor.place(each.key(), each.feed().committed()));
     }
 
-    /** Shows from where on those need the log that rest and may get messages. */
+    /** Visits the first needed offset of each idle partition in which a filter may match. */
     void eachResting(Visitor visitor) {
         for (IdlePartition each : resting) {
             if (queue.filters().mayMatchIn(each.feed().topic())) {

@@ -7,49 +7,49 @@ import java.util.Arrays;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * What a consumer wants of its queue, in order, on its way from the consumer's loop to the lane:
- * numbers only, and one task however many there are.
+ * The ordered buffer of commands from a consumer's event loop to its queue. Commands are stored as
+ * primitives, and one task processes all that are pending.
  */
 final class ConsumerCommands {
-    /** What there is to want, each with a number. */
+    /** The command types. Each command has one numeric argument. */
     enum Kind {
-        /** Tag. */
+        /** Acknowledges the message with the given tag. */
         ACKNOWLEDGE,
-        /** Tag. */
+        /** Acknowledges all messages up to and including the given tag. */
         ACKNOWLEDGE_UP_TO,
-        /** Tag. */
+        /** Requeues the message with the given tag as released. */
         RELEASE,
-        /** Tag. */
+        /** Requeues the message with the given tag as failed. */
         FAIL,
-        /** Tag. */
+        /** Rejects the message with the given tag. */
         REJECT,
-        /** No number: the next of {@link ConsumerEnd#nextReservation}. */
+        /** Reserves the messages of {@link ConsumerEnd#nextReservation}. The argument is unused. */
         RESERVE,
-        /** Milliseconds, for the next. */
+        /** Sets the duration in milliseconds for the next renewal or lease. */
         RENEW_FOR,
-        /** Tag. */
+        /** Renews the acknowledgement deadline of the message with the given tag. */
         RENEW,
         /** The token of the next lease. */
         LEASE_TOKEN,
-        /** Tag. */
+        /** Leases the message with the given tag. */
         LEASE,
-        /** The listener took everything up to this tag. */
+        /** The listener accepted all messages up to the given tag. */
         TAKEN,
-        /** The listener took no more than this tag; the rest goes back. */
+        /** The listener refused the messages after the given tag, which are requeued. */
         REFUSED,
-        /** No number. */
+        /** Resumes delivery after a refusal. The argument is unused. */
         RESUME,
-        /** No number. */
+        /** Requests a single message. The argument is unused. */
         TAKE,
-        /** Messages. */
+        /** Sets the prefetch limit to the given number of messages. */
         PREFETCH,
-        /** The last tag that the listener took. */
+        /** Stops delivery. The argument is the last tag that the listener accepted. */
         CANCEL,
-        /** The last tag that the listener took. */
+        /** Closes the consumer. The argument is the last tag that the listener accepted. */
         CLOSE
     }
 
-    /** Sees them in order. */
+    /** Receives the commands in order. */
     interface Visitor {
         void wish(Kind kind, long number);
     }
@@ -62,14 +62,14 @@ final class ConsumerCommands {
     private long[] numbers = new long[FEW];
     private int size;
 
-    // Those under way, the lane's own.
+    // The second pair of buffers, owned by the queue's executor while it drains them.
     private byte[] otherKinds = new byte[FEW];
     private long[] otherNumbers = new long[FEW];
 
     /**
-     * Adds one.
+     * Appends a command.
      *
-     * @return whether the lane has to be told
+     * @return true if the buffer was empty, so that the caller must schedule a drain
      */
     boolean add(Kind kind, long number) {
         lock.lock();
@@ -87,7 +87,7 @@ final class ConsumerCommands {
         }
     }
 
-    /** Shows what there is; on the lane, not from within. */
+    /** Passes all pending commands to the visitor. Runs on the queue's executor; not reentrant. */
     void drain(Visitor visitor) {
         byte[] wanted;
         long[] with;

@@ -23,7 +23,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 
-/** A consumer's end on its own loop: shows it its messages, and tells the lane what it wants. */
+/**
+ * The part of a consumer that runs on the consumer's event loop. It delivers messages to the
+ * listener and forwards the consumer's commands to the queue.
+ */
 final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     private final ConsumerSpec spec;
     private final QueueListener listener;
@@ -34,7 +37,7 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     /** Messages that a transaction wants to acknowledge. */
     record Reservation(Collection<Long> tags, CompletableFuture<ReservedMessages> answer) {}
 
-    /** Set before anything is shown. */
+    /** Set before the first delivery. */
     private @Nullable AttachedConsumer attached;
 
     private @Nullable RecordView view;
@@ -46,7 +49,7 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     private boolean closed;
     private long lastTaken;
 
-    // The message that is shown.
+    // The current delivery.
     private long tag;
     private int returns;
     private int partition;
@@ -70,7 +73,7 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
         return reservation.answer;
     }
 
-    /** On the lane, once for each command. */
+    /** Removes the next reservation. Called on the queue's executor once per reserve command. */
     Reservation nextReservation() {
         return reservations.remove();
     }
@@ -79,7 +82,7 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
         return spec;
     }
 
-    /** Whether it is this one's turn, where one alone gets everything. Any thread. */
+    /** Sets whether this is the active consumer of a single-active-consumer queue. Thread-safe. */
     void turn(boolean its) {
         active = its;
     }
@@ -94,9 +97,9 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     }
 
     /**
-     * Runs a task on the loop, from any thread.
+     * Runs a task on the consumer's event loop. Thread-safe.
      *
-     * @return false if the loop has ended
+     * @return false if the event loop has terminated
      */
     boolean execute(Runnable task) {
         try {
@@ -107,9 +110,12 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
         }
     }
 
-    // What the lane sends.
+    // Calls from the queue.
 
-    /** Shows messages. What was refused meanwhile, the lane takes back by itself. */
+    /**
+     * Delivers a batch to the listener. A batch that was sent before the queue knew of the latest
+     * refusal is skipped, because the queue requeues it.
+     */
     void show(DeliveryBatch deliveryBatch) {
         if (closed || cancelled || deliveryBatch.refusals != refusals) {
             return;
@@ -124,7 +130,7 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
             partition = deliveryBatch.partition(i);
             record = deliveryBatch.messages.get(i);
             shown.load(record, deliveryBatch.nowMillis);
-            lastTaken = tag; // it may cancel from within
+            lastTaken = tag; // Set first: the listener may cancel during the call.
             if (!listener.deliver(this)) {
                 lastTaken--;
                 refuse();
@@ -167,7 +173,7 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
         }
     }
 
-    // What is shown.
+    // Accessors of the current delivery.
 
     @Override
     public long tag() {
@@ -192,7 +198,8 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     @Override
     public RecordView stored() {
         if (view == null) {
-            throw new IllegalStateException("a delivery is valid only while it is shown");
+            throw new IllegalStateException(
+                    "a delivery is valid only during the listener's deliver callback");
         }
         return view;
     }
@@ -205,7 +212,8 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     @Override
     public ByteBuf recordFields() {
         if (record == null) {
-            throw new IllegalStateException("a delivery is valid only while it is shown");
+            throw new IllegalStateException(
+                    "a delivery is valid only during the listener's deliver callback");
         }
         fields = fields == null ? Unpooled.buffer(record.sizeBytes()) : fields.clear();
         record.writeFields(fields);
@@ -217,7 +225,7 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
         return stored().present(redelivered());
     }
 
-    // What the consumer wants.
+    // Consumer commands.
 
     private void want(ConsumerCommands.Kind kind, long number) {
         AttachedConsumer lanes = attached;
@@ -261,7 +269,7 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     public void renew(long renewed, long millis) {
         if (millis < -1) {
             throw new IllegalArgumentException(
-                    "a time to acknowledge within is -1 or more: " + millis);
+                    "the acknowledgement timeout must be at least -1 ms, but is " + millis);
         }
         settle(ConsumerCommands.Kind.RENEW_FOR, millis);
         settle(ConsumerCommands.Kind.RENEW, renewed);
@@ -271,7 +279,7 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     public void lease(long leased, long token, long millis) {
         if (token < 0 || millis < 1) {
             throw new IllegalArgumentException(
-                    "a lease needs a token from 0 and a duration from 1 ms, not %d and %d"
+                    "a lease requires a token of at least 0 and a duration of at least 1 ms, but got %d and %d"
                             .formatted(token, millis));
         }
         settle(ConsumerCommands.Kind.RENEW_FOR, millis);
@@ -294,7 +302,8 @@ final class ConsumerEnd implements QueueConsumer, QueueDelivery {
     @Override
     public void prefetch(int messages) {
         if (messages < 0) {
-            throw new IllegalArgumentException("a prefetch is not negative: " + messages);
+            throw new IllegalArgumentException(
+                    "the prefetch limit must not be negative, but is " + messages);
         }
         settle(ConsumerCommands.Kind.PREFETCH, messages);
     }

@@ -18,15 +18,16 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Who gets the next message of a queue: of those that have room the ones of the highest priority,
- * in turn; or one alone until it is gone. Used on the lane.
+ * Selects the consumer for a queue's next message: round robin among the highest-priority consumers
+ * that have capacity, or the single active consumer until it leaves. Confined to the queue's
+ * executor ({@link QueueLane}).
  */
 final class Consumers {
     private boolean single;
     private final QueueCounters counters;
     private final List<AttachedConsumer> all = new ArrayList<>(0);
 
-    /** Those that had room when they were looked at last, by priority. */
+    /** The consumers that had capacity when they were last checked, by priority. */
     private final TreeMap<Integer, ArrayDeque<AttachedConsumer>> free =
             new TreeMap<>(Comparator.reverseOrder());
 
@@ -35,26 +36,28 @@ final class Consumers {
     /** Null until the first large message. */
     private @Nullable DeliveryMemory memory;
 
-    /** How often somebody took messages. */
+    /** The number of times that a consumer has accepted messages. */
     private long turns;
 
-    /** Who gets everything, where one does. */
+    /** The single active consumer, or null if there is none. */
     private @Nullable AttachedConsumer active;
 
     /**
-     * @param single one gets everything until it is gone
+     * Creates an empty set of consumers.
+     *
+     * @param single true if one consumer receives all messages until it leaves
      */
     Consumers(boolean single, QueueCounters counters) {
         this.single = single;
         this.counters = counters;
     }
 
-    /** Whether there is none of any kind. */
+    /** Returns true if no consumer of any kind is attached. */
     boolean none() {
         return all.isEmpty();
     }
 
-    /** How many get messages without asking for each. */
+    /** Returns the number of push consumers. */
     int count() {
         int count = 0;
         for (AttachedConsumer each : all) {
@@ -63,7 +66,7 @@ final class Consumers {
         return count;
     }
 
-    /** The queue's options are others now. */
+    /** Applies the queue's changed options. */
     void change(QueueOptions from, QueueOptions to) {
         if (from.singleActiveConsumer() != to.singleActiveConsumer()) {
             single = to.singleActiveConsumer();
@@ -110,8 +113,8 @@ final class Consumers {
     }
 
     /**
-     * It may have room now. One that had none when it was its turn goes before whoever got a
-     * message since.
+     * Lists a consumer as available if it has capacity. A consumer that missed its turn goes ahead
+     * of those that have received a message since.
      */
     void changed(AttachedConsumer consumer) {
         if (!consumer.listed && mayGet(consumer)) {
@@ -128,17 +131,17 @@ final class Consumers {
         }
     }
 
-    /** Whether it has room, and it is its turn. */
+    /** Returns true if a consumer has capacity and is eligible to receive messages. */
     boolean mayGet(AttachedConsumer consumer) {
         return isTurnOf(consumer) && consumer.room();
     }
 
-    /** Numbers who takes messages. */
+    /** Returns the next sequence number for recording when a consumer accepted messages. */
     long nextTurn() {
         return ++turns;
     }
 
-    /** A message that one of them has lies elsewhere now. */
+    /** Updates the location of an in-flight message that was copied to another offset. */
     void moved(MessageSource from, long offset, MessageSource to, long there) {
         all.forEach(each -> each.moved(from, offset, to, there));
     }
@@ -161,14 +164,15 @@ final class Consumers {
         if (all.isEmpty()) {
             releaseMemory();
         }
-        if (consumer.listed) { // or it would keep its plugin's classes until the next message
+        if (consumer.listed) {
+            // A stale entry would retain its plugin's classes until the next message.
             free.get(consumer.spec().priority()).remove(consumer);
             consumer.listed = false;
         }
         cancelled(consumer);
     }
 
-    /** Whether somebody has room. */
+    /** Returns true if a consumer has capacity and no memory reservation is pending. */
     boolean room() {
         if (memory != null && memory.waits()) {
             return false;
@@ -185,9 +189,10 @@ final class Consumers {
     }
 
     /**
-     * Gives a message to somebody.
+     * Delivers a message to the next available consumer.
      *
-     * @return false if it has to wait; true also where nobody may read it
+     * @return false if the message has to wait; true if it was delivered or no consumer is
+     *     authorized to read it
      */
     boolean hand(MessageSource source, RecordView record) {
         if (!room()) {
@@ -215,7 +220,7 @@ final class Consumers {
     }
 
     /**
-     * Gives a message to one that {@linkplain #mayGet may get} it.
+     * Delivers a message to a consumer that is {@linkplain #mayGet eligible}.
      *
      * @return false if the message has to wait for memory
      */
@@ -250,7 +255,7 @@ final class Consumers {
         return true;
     }
 
-    /** Sends what was given in this run. */
+    /** Sends the batches of the current dispatch run. */
     void flush() {
         for (int i = 0; i < touched.size(); i++) {
             touched.get(i).send();
@@ -258,14 +263,14 @@ final class Consumers {
         touched.clear();
     }
 
-    /** Nothing is ready: tells who asked for one message. */
+    /** Completes the pending single-message requests with an empty result. */
     void answer() {
         for (int i = 0; i < all.size(); i++) {
             all.get(i).answer();
         }
     }
 
-    /** The queue is gone. */
+    /** Closes all consumers because the queue has ended. */
     void end(Refusal reason) {
         List.copyOf(all).forEach(each -> each.end(reason));
         releaseMemory();

@@ -11,9 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** The dead messages of one partition, until somebody has seen to them. Used on the lane. */
+/**
+ * The dead letters of one queue in one partition, kept until a dead-letter consumer settles them.
+ * Confined to the queue's executor ({@link QueueLane}).
+ */
 final class DeadLetters extends MessageSource {
-    /** By level - 1, as it is stored: never to be changed. */
+    /** The reasons, indexed by level - 1. Levels are stored, so the order must never change. */
     private static final List<DeathReason> REASONS =
             List.of(
                     DeathReason.REJECTED,
@@ -23,14 +26,16 @@ final class DeadLetters extends MessageSource {
 
     private final Backlog backlog;
 
-    /** All of them, by reason. */
+    /** The offsets of all dead letters, by reason. */
     private final OffsetsByLevel reasons;
 
     private final ReadyQueue line;
     private final Offsets inFlight = new Offsets();
 
     /**
-     * @param reasons those that are there already
+     * Creates the dead letters of a partition.
+     *
+     * @param reasons the existing dead letters, by reason
      */
     DeadLetters(Backlog backlog, OffsetsByLevel reasons) {
         this.backlog = backlog;
@@ -39,7 +44,7 @@ final class DeadLetters extends MessageSource {
         reasons.each((level, offset) -> line.add(offset, -1));
     }
 
-    /** How a reason is kept. */
+    /** Returns the level that represents a reason in storage. */
     static int level(DeathReason reason) {
         return REASONS.indexOf(reason) + 1;
     }
@@ -48,7 +53,7 @@ final class DeadLetters extends MessageSource {
         return reasons;
     }
 
-    /** A message has died. */
+    /** Adds a dead letter and schedules its delivery. */
     void add(long offset, DeathReason reason) {
         dispatcher().died(line, offset, reason);
         reasons.add(level(reason), offset);
@@ -65,7 +70,7 @@ final class DeadLetters extends MessageSource {
         return line.waiting().size() + inFlight.size();
     }
 
-    /** A message lies elsewhere now. */
+    /** Moves a dead letter that was copied to offset {@code there} of {@code to}. */
     void move(long offset, DeadLetters to, long there) {
         to.reasons.add(reasons.remove(offset), there);
         if (inFlight.remove(offset)) {
@@ -77,13 +82,13 @@ final class DeadLetters extends MessageSource {
         }
     }
 
-    /** The log was cut there. */
+    /** Removes the dead letters at or after {@code end} when the log is truncated. */
     void cut(long end) {
         line.remove(end, Long.MAX_VALUE);
         reasons.remove(end, Long.MAX_VALUE);
     }
 
-    /** The queue ends. */
+    /** Subtracts these dead letters from the counts when the queue ends. */
     void end() {
         queue().limits().dead(-size());
     }
@@ -149,7 +154,7 @@ final class DeadLetters extends MessageSource {
         if (taken) {
             from.remove(record.offset());
             if (!inFlight.contains(record.offset())) {
-                done(record.offset()); // nobody may read it
+                done(record.offset()); // No consumer is authorized to read the message.
             }
         }
         return taken;

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 
 /**
- * The order in which a queue's waiting dead letters died. It is kept in memory for the first of
- * them; the others follow in append order, which is also the right order for expired ones. Used on
- * the lane.
+ * The order in which a queue's waiting messages were dead-lettered. It is kept in memory only for
+ * the first of them; the others follow in append order, which is also the correct order for expired
+ * messages. Confined to the queue's executor ({@link QueueLane}).
  */
 final class DeathOrder {
     private static final int MAX_DEATHS = 4096;
@@ -20,13 +20,13 @@ final class DeathOrder {
 
     private final ArrayDeque<Death> deaths = new ArrayDeque<>(0);
 
-    /** Whether every waiting letter is listed. */
+    /** True if every waiting dead letter is listed. */
     private boolean complete;
 
     /**
-     * Notes a death.
+     * Records that a message was dead-lettered.
      *
-     * @param othersWait whether the queue has other waiting dead letters
+     * @param othersWait true if the queue has other waiting dead letters
      */
     void add(ReadyQueue line, long offset, DeathReason reason, boolean othersWait) {
         if (!othersWait) {
@@ -39,13 +39,13 @@ final class DeathOrder {
         }
     }
 
-    /** Called when a letter comes back, which the listed ones must not overtake. */
+    /** Discards the order when a dead letter is requeued, so that no listed one overtakes it. */
     void clear() {
         deaths.clear();
         complete = false;
     }
 
-    /** Returns the letter that must leave next, or null if the append order decides. */
+    /** Returns the dead letter to deliver next, or null if the append order decides. */
     @Nullable Death first() {
         Death first = deaths.peek();
         while (first != null

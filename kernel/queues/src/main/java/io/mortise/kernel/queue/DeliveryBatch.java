@@ -13,31 +13,35 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Messages on their way from a lane to one consumer's loop; not changed once it is sent. */
+/**
+ * A batch of messages from a queue to one consumer's event loop. Its messages do not change after
+ * it is sent.
+ */
 final class DeliveryBatch {
-    /** How many refusals of the consumer the lane knew of: later ones take it back. */
+    /** The consumer's refusal count as known to the queue. A later refusal voids this batch. */
     final int refusals;
 
     /** Tag of the first message; the others follow without a gap. */
     final long firstTag;
 
-    /** Wall time when it was made. */
+    /** The wall-clock time at which the batch was created. */
     final long nowMillis;
 
     final List<RecordCopy> messages = new ArrayList<>(4);
 
     /**
-     * How often each came back; -1 for one that a consumer may have had, nobody knows how often.
+     * The return count of each message, or -1 if it may have been delivered an unknown number of
+     * times.
      */
     private int[] returns = new int[4];
 
-    /** The index of each one's partition. */
+    /** The partition index of each message. */
     private int[] partitions = new int[4];
 
-    /** Why each is dead; null if they live. */
+    /** The dead-letter reason of each message, or null for a batch of active messages. */
     private @Nullable List<DeathReason> deaths;
 
-    /** The memory of its large messages; null if it has none. */
+    /** The memory reservations of the large messages, or null if there are none. */
     private @Nullable List<Registration> reserved;
 
     private long bytes;
@@ -69,7 +73,10 @@ final class DeliveryBatch {
         reserved.add(memory);
     }
 
-    /** Called on the lane when the consumer has taken the messages, or will not. */
+    /**
+     * Releases the reserved memory. Called on the queue's executor when the consumer has accepted
+     * the messages or never will.
+     */
     void releaseReserved() {
         if (reserved != null) {
             reserved.forEach(Registration::close);

@@ -12,12 +12,15 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reserves memory for the copy of a large message before a queue hands it to a consumer. While the
- * reservation waits, the queue hands out nothing, and the message stays in the log. Used on the
- * lane.
+ * Reserves memory for the copy of a large message before a queue delivers it. While the reservation
+ * is pending, the queue delivers nothing and the message stays in the log. Confined to the queue's
+ * executor ({@link QueueLane}).
  */
 final class DeliveryMemory implements MemoryBudget.Holder {
-    /** The message may be gone, or its consumer, by the time that memory is granted. */
+    /**
+     * An unused grant is released after this time, because the message or its consumer may be gone
+     * when the memory is granted.
+     */
     private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final QueueLane lane;
@@ -67,7 +70,7 @@ final class DeliveryMemory implements MemoryBudget.Holder {
         // never called: the reservation expects no bytes
     }
 
-    /** Gives up a reservation that was not taken. */
+    /** Releases a reservation that was not used. */
     void release() {
         if (reservation != null) {
             reservation.close();

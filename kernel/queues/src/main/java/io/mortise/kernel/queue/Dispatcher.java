@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Brings a queue's messages that wait and its consumers together; active and dead messages have a
- * dispatcher each. Used on the lane.
+ * Dispatches a queue's ready messages to its consumers. Active messages and dead letters have
+ * separate dispatchers. Confined to the queue's executor ({@link QueueLane}).
  */
 final class Dispatcher {
     private static final long PAUSE_NANOS = 1_000_000;
@@ -24,7 +24,7 @@ final class Dispatcher {
     private final QueueReader queue;
     private final Consumers consumers;
 
-    /** Those that have something to do. */
+    /** The sources that have pending work. */
     private final ArrayDeque<MessageSource> waiting = new ArrayDeque<>(1);
 
     private final BacklogMerge merge;
@@ -43,12 +43,12 @@ final class Dispatcher {
         return consumers;
     }
 
-    /** Whether nobody would miss it. */
+    /** Returns true if this dispatcher has no consumers and no pending work. */
     boolean unused() {
         return waiting.isEmpty() && !scheduled && consumers.none();
     }
 
-    /** Looks at a source when there is room, if there is something to do. */
+    /** Registers a source for dispatching if it has pending work. */
     void waits(MessageSource source) {
         if (!source.listed && source.waits()) {
             source.listed = true;
@@ -56,7 +56,7 @@ final class Dispatcher {
         }
     }
 
-    /** Its topic is gone. */
+    /** Removes a source whose partition the queue no longer reads. */
     void forget(MessageSource source) {
         if (source.listed) {
             waiting.remove(source);
@@ -64,7 +64,7 @@ final class Dispatcher {
         }
     }
 
-    /** The source whose first message came first; null if nothing waits. */
+    /** Returns the source with the oldest ready message, or null if no message is ready. */
     @Nullable ActiveMessages oldest() {
         ActiveMessages oldest = null;
         long least = Long.MAX_VALUE;
@@ -78,14 +78,14 @@ final class Dispatcher {
         return oldest;
     }
 
-    /** A consumer may have room. */
+    /** Schedules a dispatch run if any source has pending work. */
     void goOnIfWaiting() {
         if (!waiting.isEmpty()) {
             goOn();
         }
     }
 
-    /** Hands out what waits, soon. */
+    /** Schedules a dispatch run unless one is already scheduled. */
     void goOn() {
         if (!scheduled && !queue.ended()) {
             scheduled = true;
@@ -93,7 +93,7 @@ final class Dispatcher {
         }
     }
 
-    /** Hands out what waits after a moment. */
+    /** Schedules a dispatch run after a short pause. */
     void goOnAfterPause() {
         if (!pausing) {
             pausing = true;
@@ -122,12 +122,12 @@ final class Dispatcher {
         }
     }
 
-    /** Lets each source search its log, expire messages and, if {@code delivers}, hand out. */
+    /** Lets each source search its log, expire messages and, if {@code delivers}, deliver them. */
     private boolean stepEach(boolean delivers) {
         int highest = highest();
         boolean more = false;
         for (int i = waiting.size(); i > 0; i--) {
-            MessageSource next = waiting.remove(); // the others' turn comes first next time
+            MessageSource next = waiting.remove(); // Rotate the sources for fairness.
             next.listed = false;
             more |=
                     next.step(
@@ -171,7 +171,7 @@ final class Dispatcher {
         return deaths;
     }
 
-    /** Called before a dead letter is added to its line. */
+    /** Called before a dead letter is added to its ready queue. */
     void died(ReadyQueue line, long offset, DeathReason reason) {
         if (queue.isFifo()) {
             deaths.add(line, offset, reason, !waiting.isEmpty());
@@ -205,7 +205,7 @@ final class Dispatcher {
         return trimming;
     }
 
-    /** Returns true if no other line's message must leave before this one. */
+    /** Returns true if no message of another ready queue must be delivered before this one. */
     boolean isNext(ReadyQueue line, RecordView record) {
         return !queue.isFifo() || merge.admits(line, record);
     }
@@ -234,7 +234,7 @@ final class Dispatcher {
         return true;
     }
 
-    /** Whether a message of that source may be handed out now. */
+    /** Returns true if a message of the given source may be delivered now. */
     boolean handsOut(MessageSource source) {
         return source.top() >= highest() && consumers.room() && !queue.full();
     }
@@ -249,7 +249,7 @@ final class Dispatcher {
         return highest;
     }
 
-    /** The queue is gone. */
+    /** Closes the consumers and drops pending work because the queue has ended. */
     void end(Refusal reason) {
         consumers.end(reason);
         waiting.clear();

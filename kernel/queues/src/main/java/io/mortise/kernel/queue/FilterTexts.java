@@ -7,7 +7,10 @@ import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.queue.QueueFilter;
 import io.mortise.spi.queue.Selector;
 
-/** Filters as they are stored: the addresses, and a selector behind a NUL if there is one. */
+/**
+ * The stored form of a filter: the address filter, followed by a NUL character and the selector if
+ * there is one.
+ */
 final class FilterTexts {
     private FilterTexts() {}
 

@@ -17,12 +17,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How far those queues of a lane have looked that are idle, so that a start has little to look at
- * again: noted now and then for all at once whose state is in one shard. Whoever has woken up says
- * so before, in the same log: so it is in a backup, too. Used on the lane.
+ * A shared checkpoint of the read positions of idle queues, which limits how much recovery has to
+ * read again. It is written periodically for all queues of one {@link QueueLane} whose state is in
+ * the same shard. A queue that is no longer idle records that first, in the same log, so a backup
+ * is consistent too. Confined to the executor of those queues.
  */
 final class IdleMark {
-    /** So many records more are worth a note. */
+    /** The number of new records in a partition that justifies a new checkpoint. */
     private static final long DUE = 1_000;
 
     private final QueueLane lane;
@@ -41,7 +42,7 @@ final class IdleMark {
         this.key = key(tenant, log, shard);
     }
 
-    /** The first name that belongs to the shard. */
+    /** Returns the first checkpoint key that maps to the shard. */
     private static String key(
             TenantId tenant, StateLog<QueueRecord> log, StateLog.Shard<QueueRecord> shard) {
         int number = 0;
@@ -64,19 +65,22 @@ final class IdleMark {
         return known;
     }
 
-    /** A queue goes on where an earlier process was. */
+    /** Advances the recovered position of an idle partition to the checkpoint. */
     void apply(PartitionKey partition, Place place) {
         if (place.idle) {
             place.lookAsIdle(Math.max(place.looked, noted().getOrDefault(partition, 0L)));
         }
     }
 
-    /** Whether it says more than is true by now: the log has lost its end. */
+    /**
+     * Returns true if the checkpoint is beyond {@code looked}, which means that the log was
+     * truncated.
+     */
     boolean beyond(PartitionKey partition, long looked) {
         return noted().getOrDefault(partition, 0L) > looked;
     }
 
-    /** Notes it if that is worth it. */
+    /** Writes a new checkpoint if one is due. */
     void move() {
         Map<PartitionKey, Long> looked = looked();
         List<QueueReader> queues =
@@ -112,7 +116,7 @@ final class IdleMark {
         Map<PartitionKey, Long> before = noted();
         for (Map.Entry<PartitionKey, Long> each : looked.entrySet()) {
             long more = each.getValue() - before.getOrDefault(each.getKey(), 0L);
-            if (more < 0 || more >= DUE) { // the log was cut, or has grown
+            if (more < 0 || more >= DUE) { // The log was truncated or has grown.
                 return true;
             }
         }

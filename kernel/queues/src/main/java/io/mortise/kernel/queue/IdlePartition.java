@@ -7,13 +7,13 @@ import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.queue.StoredQueue.Place;
 
-/** A partition where a queue has nothing: how far it has looked is what its feed has shown. */
+/** A partition in which a queue has no messages. The queue's read position is that of the feed. */
 record IdlePartition(Feed feed) {
     PartitionKey key() {
         return feed.key();
     }
 
-    /** Of a queue for which there may be something now. */
+    /** Recreates the backlog for a queue that may have messages in this partition again. */
     Backlog wake(QueueReader queue) {
         Place place = new Place();
         place.lookAsIdle(feed.committed());

@@ -6,19 +6,24 @@ package io.mortise.kernel.queue;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What consumers have of one partition, and how often they gave what back. Used on the lane. */
+/**
+ * The in-flight messages of one queue in one partition, and the return count of each message that
+ * consumers have returned. Confined to the queue's executor ({@link QueueLane}).
+ */
 final class InFlightMessages {
     private final Offsets inFlight = new Offsets();
     private Map<Long, Integer> returns;
 
-    /** Messages below may have been with a consumer before the process began. */
+    /** Messages below this offset may have been delivered before the broker started. */
     private final long handedBefore;
 
     private long handed;
 
     /**
-     * @param handedBefore messages below may have been with a consumer
-     * @param returns how often messages came back until now
+     * Creates the state from recovered values.
+     *
+     * @param handedBefore the offset below which messages may have been delivered
+     * @param returns the return counts so far, by offset
      */
     InFlightMessages(long handedBefore, Map<Long, Integer> returns) {
         this.handedBefore = handedBefore;
@@ -34,29 +39,32 @@ final class InFlightMessages {
         return inFlight.contains(offset);
     }
 
-    /** A consumer gets a message. */
+    /** Marks a message as in flight. */
     void give(long offset) {
         inFlight.add(offset);
         handed = Math.max(handed, offset + 1);
     }
 
-    /** No consumer has it any more; whether one had. */
+    /** Removes a message from the in-flight set and returns true if it was in flight. */
     boolean end(long offset) {
         return inFlight.remove(offset);
     }
 
-    /** How often a message came back, as far as that was counted. */
+    /** Returns the recorded return count of a message. */
     int counted(long offset) {
         return returns.isEmpty() ? 0 : returns.getOrDefault(offset, 0);
     }
 
-    /** The same; -1: a consumer may have had it, nobody knows how often. */
+    /**
+     * Returns a message's return count, or -1 if none is recorded but the message may have been
+     * delivered before the broker started.
+     */
     int returns(long offset) {
         int count = counted(offset);
         return count == 0 && offset < handedBefore ? -1 : count;
     }
 
-    /** It came back once more; how often now. */
+    /** Increments a message's return count and returns the new value. */
     int comeBack(long offset) {
         if (returns.isEmpty()) {
             returns = new HashMap<>();
@@ -64,7 +72,7 @@ final class InFlightMessages {
         return returns.merge(offset, 1, Integer::sum);
     }
 
-    /** It came back so often when it lay elsewhere. */
+    /** Sets the return count of a message that was copied from another offset. */
     void came(long offset, int count) {
         if (count > 0) {
             returns = returns.isEmpty() ? new HashMap<>() : returns;
@@ -72,14 +80,14 @@ final class InFlightMessages {
         }
     }
 
-    /** Nothing is left of it. */
+    /** Removes a message's return count. */
     void forget(long offset) {
         if (!returns.isEmpty()) {
             returns.remove(offset);
         }
     }
 
-    /** The log was cut there. */
+    /** Drops the delivery history at or after {@code end} when the log is truncated. */
     void cut(long end) {
         handed = Math.min(handed, end);
         if (!returns.isEmpty()) {
@@ -87,17 +95,17 @@ final class InFlightMessages {
         }
     }
 
-    /** Messages below may have been with a consumer. */
+    /** Returns the offset below which messages may have been delivered. */
     long handed() {
         return handed;
     }
 
-    /** How often messages came back, of those that did. */
+    /** Returns the nonzero return counts, by offset. */
     Map<Long, Integer> returns() {
         return returns;
     }
 
-    /** What it takes in memory, about. */
+    /** Returns the estimated heap usage in bytes. */
     long sizeBytes() {
         return inFlight.sizeBytes() + 64L * returns.size();
     }

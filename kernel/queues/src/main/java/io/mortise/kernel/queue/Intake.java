@@ -5,26 +5,29 @@ package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.RecordView;
 
-/** How many messages came to a queue since this start, and how large they are. Used on the lane. */
+/**
+ * The number and size of the messages that a queue has received since the broker started. Confined
+ * to the queue's executor ({@link QueueLane}).
+ */
 final class Intake {
     private long messages;
     private long bytes;
     private long sampleBytes = -1;
     private long newestMillis = -1;
 
-    /** One came. */
+    /** Counts a new message. */
     void count(RecordView record) {
         messages++;
         bytes += record.payloadBytes();
         newestMillis = record.startMillis();
     }
 
-    /** One that came before this start was read. */
+    /** Samples the size of a message, for use until a new message is counted. */
     void sample(RecordView record) {
         sampleBytes = record.payloadBytes();
     }
 
-    /** When the last one was published; -1: none came. */
+    /** Returns the publish time of the newest message, or -1 if none has arrived. */
     long newestMillis() {
         return newestMillis;
     }
@@ -33,7 +36,7 @@ final class Intake {
         return messages;
     }
 
-    /** What the payload of one has on average; -1 if nobody has seen any. */
+    /** Returns the mean payload size in bytes, or -1 if no message has been seen. */
     long meanBytes() {
         return messages == 0 ? sampleBytes : (bytes + messages / 2) / messages;
     }

@@ -14,26 +14,29 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Which messages of one partition may go now, where those of a key are with one consumer at a time.
- * Knows the keys of what consumers have and of what was passed over, nothing of all others. Used on
- * the lane.
+ * Decides which messages of one partition may be delivered in a queue that is ordered by key, where
+ * only one consumer at a time has messages of a key. It tracks only the keys of in-flight and
+ * skipped messages. Confined to the queue's executor ({@link QueueLane}).
  */
 final class KeyOrder {
-    /** So many messages are passed over at most, some 100 bytes each; later ones wait then. */
+    /** The maximum number of skipped messages, at about 100 bytes each. Later messages wait. */
     static final int MAX_PASSED_OVER = 8192;
 
     private static final class Key {
         final ByteBuffer name;
 
-        /** Those of its messages that wait, as far as they were looked at. */
+        /** The ready messages of this key that have been read so far. */
         final NavigableSet<Long> waiting = new TreeSet<>();
 
-        /** Who has others of them, and how many. */
+        /** The consumer that has in-flight messages of this key; {@code held} is their number. */
         @Nullable AttachedConsumer holder;
 
         int held;
 
-        /** Whether the others must wait: one is leased, or the holder may not read them. */
+        /**
+         * True if the ready messages are blocked, because a message of this key is leased or the
+         * holder is not authorized to read the next one.
+         */
         boolean barred;
 
         Key(ByteBuffer name) {
@@ -47,15 +50,18 @@ final class KeyOrder {
     /** The keys of messages, by offset. */
     private final Map<Long, Key> known = new HashMap<>();
 
-    /** The first that waits of each key that nobody has. */
+    /** The first ready offset of each key that no consumer holds. */
     private final NavigableSet<Long> free = new TreeSet<>();
 
-    /** The same of those that somebody has: one look tells whether any of them may go. */
+    /**
+     * The first ready offset of each held key, grouped by holder so that one capacity check covers
+     * all its keys.
+     */
     private final Map<AttachedConsumer, NavigableSet<Long>> taken = new HashMap<>();
 
     private int passedOver;
 
-    /** What waits below is known. */
+    /** The keys of all ready messages below this offset are known. */
     private long looked;
 
     /** See {@link io.mortise.spi.queue.QueueOptions#orderHeader}. */
@@ -84,7 +90,7 @@ final class KeyOrder {
         return keyed ? record.key() : ByteBuffer.allocate(0);
     }
 
-    /** The first message at or past {@code from} that is worth a look, or -1. */
+    /** Returns the first offset at or after {@code from} that may be deliverable, or -1. */
     long next(Offsets waiting, long from) {
         if (!inherited.isEmpty()) {
             return -1;
@@ -112,7 +118,9 @@ final class KeyOrder {
         return next >= from ? next : waiting.next(from, offset -> !known.containsKey(offset));
     }
 
-    /** Whether a message may go now, to {@link #holder} if there is one. */
+    /**
+     * Returns true if a message may be delivered now. It must go to its {@link #holder}, if any.
+     */
     boolean frees(RecordView record) {
         if (!inherited.isEmpty()) {
             return false;
@@ -133,13 +141,13 @@ final class KeyOrder {
         return free && key.waiting.first() == offset;
     }
 
-    /** Who has others of a message's key, and is to get it; null: nobody. */
+    /** Returns the consumer that holds a message's key and must receive the message, or null. */
     @Nullable AttachedConsumer holder(long offset) {
         Key key = known.get(offset);
         return key == null ? null : key.holder;
     }
 
-    /** A message waits, again or for the first time. */
+    /** Records that a message is ready, either for the first time or after a return. */
     void await(long offset) {
         inherited.remove(offset);
         Key key = known.get(offset);
@@ -158,7 +166,7 @@ final class KeyOrder {
         passedOver++;
     }
 
-    /** A consumer gets a message that {@link #frees} has seen. */
+    /** Records the delivery of a message that {@link #frees} has checked. */
     void give(long offset, AttachedConsumer consumer) {
         Key key = known.get(offset);
         if (key != null) {
@@ -171,7 +179,9 @@ final class KeyOrder {
         }
     }
 
-    /** A message is leased. Later ones of its key wait until none of the key is in flight. */
+    /**
+     * Records a lease, which blocks later messages of the key until none of the key is in flight.
+     */
     void lease(long offset) {
         Key key = known.get(offset);
         if (key != null) {
@@ -191,7 +201,7 @@ final class KeyOrder {
         }
     }
 
-    /** A message neither waits nor is with a consumer any more. */
+    /** Removes a message that is no longer ready or in flight. */
     void forget(long offset) {
         inherited.remove(offset);
         Key key = known.remove(offset);
@@ -211,7 +221,7 @@ final class KeyOrder {
         }
     }
 
-    /** Shows its first message among those that may go. */
+    /** Adds a key's first ready message to the delivery candidates. */
     private void list(Key key) {
         if (key.waiting.isEmpty() || key.barred) {
             return;
@@ -223,7 +233,7 @@ final class KeyOrder {
         firsts.add(key.waiting.first());
     }
 
-    /** Takes back {@link #list}, before anything of it changes. */
+    /** Reverses {@link #list}. Must be called before the key's state changes. */
     private void unlist(Key key) {
         if (key.waiting.isEmpty()) {
             return;
@@ -237,7 +247,7 @@ final class KeyOrder {
         }
     }
 
-    /** What it takes in memory, about. */
+    /** Returns the estimated heap usage in bytes. */
     long sizeBytes() {
         return 100L * known.size();
     }

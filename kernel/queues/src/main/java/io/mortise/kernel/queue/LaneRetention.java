@@ -20,8 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What the queues of one lane need of each partition, against its retention: one hold for all of
- * them, moved now and then. Used on the lane but for {@link #leaves}.
+ * Protects the records that the queues of one {@link QueueLane} still need from retention, with one
+ * hold per partition that is advanced periodically. Confined to the executor of those queues,
+ * except for {@link #leaves}.
  */
 final class LaneRetention implements RetentionHold.Holder {
     private final QueueLane lane;
@@ -40,12 +41,12 @@ final class LaneRetention implements RetentionHold.Holder {
         queues.add(queue);
     }
 
-    /** Some may have ended. */
+    /** Returns the registered queues, which may include some that have ended. */
     List<QueueReader> queues() {
         return queues;
     }
 
-    /** So many more messages are on their way to where they are kept, and nobody's yet. */
+    /** Adjusts the number of straggler copies that are being written and belong to no queue yet. */
     void arriving(int more) {
         arriving += more;
     }
@@ -54,14 +55,18 @@ final class LaneRetention implements RetentionHold.Holder {
         return arriving > 0;
     }
 
-    /** A queue needs something of a partition; {@link #move} finds out what. */
+    /**
+     * Holds a whole partition, unless it has a hold, until {@link #move} finds the needed offset.
+     */
     void need(PartitionKey key) {
         if (!holds.containsKey(key)) {
             hold(key, 0);
         }
     }
 
-    /** Lets go of what no queue needs any more. */
+    /**
+     * Advances the holds to the first needed offsets and closes those that are no longer needed.
+     */
     void move() {
         queues.removeIf(QueueReader::ended);
         Map<PartitionKey, Long> needs = new HashMap<>();
@@ -87,9 +92,10 @@ final class LaneRetention implements RetentionHold.Holder {
     }
 
     /**
-     * Adds what the queues of this lane need.
+     * Adds the offsets that these queues need to {@code needs}.
      *
-     * @return completes when the acknowledgements behind the answer are durable
+     * @return a future that completes when the acknowledgements on which the result relies are
+     *     durable
      */
     CompletableFuture<Void> survey(Map<PartitionKey, PartitionNeeds> needs) {
         move();
@@ -115,7 +121,7 @@ final class LaneRetention implements RetentionHold.Holder {
         return CompletableFuture.allOf(notes.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Covers the queues that rest, and those that wait for a partition to open. */
+    /** Accounts for idle queues and for queues that wait for a partition to open. */
     private void surveyFeeds(Map<PartitionKey, PartitionNeeds> needs) {
         for (Feed feed : lane.delivery().feeds().all()) {
             PartitionNeeds need = needs.get(feed.key());
@@ -157,13 +163,18 @@ final class LaneRetention implements RetentionHold.Holder {
         }
     }
 
-    /** The first that is needed; {@link Long#MAX_VALUE}: none. */
+    /**
+     * Returns the first offset that a backlog needs, or {@link Long#MAX_VALUE} if it needs none.
+     */
     private static long needed(Backlog backlog) {
         long left = new Stragglers(backlog).next(0);
         return left < 0 ? unseen(backlog) : Math.min(left, unseen(backlog));
     }
 
-    /** From where on a queue has still to look; {@link Long#MAX_VALUE}: there is nothing to see. */
+    /**
+     * Returns the first offset that a queue still has to read, or {@link Long#MAX_VALUE} if it does
+     * not read the partition.
+     */
     static long unseen(Backlog backlog) {
         Feed feed = backlog.progress().feed();
         boolean follows = feed != null && backlog.queue().filters().mayMatchIn(feed.topic());
@@ -174,7 +185,7 @@ final class LaneRetention implements RetentionHold.Holder {
         Partition partition = lane.partition(key);
         Held held = holds.get(key);
         if (partition == null) {
-            return; // nobody leads it, and nothing goes
+            return; // The partition has no leader, so retention deletes nothing.
         }
         if (held != null && held.partition.equals(partition)) {
             held.hold.moveTo(offset);
@@ -194,7 +205,7 @@ final class LaneRetention implements RetentionHold.Holder {
         return done;
     }
 
-    /** The broker stops. */
+    /** Releases all holds at shutdown. */
     void close() {
         holds.values().forEach(each -> each.hold.close());
         holds.clear();

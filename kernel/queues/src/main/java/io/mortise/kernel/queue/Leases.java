@@ -9,7 +9,8 @@ import java.util.Map;
 
 /**
  * The messages of one partition that are in flight until a wall-clock time, independently of any
- * consumer (docs/adr/0069-leases-in-the-queue-log.md). Used on the lane.
+ * consumer (docs/adr/0069-leases-in-the-queue-log.md). Confined to the queue's executor ({@link
+ * QueueLane}).
  */
 final class Leases {
     /** A lease as it is stored. */
@@ -19,7 +20,9 @@ final class Leases {
     private final OffsetTable tokens = new OffsetTable();
     private final MessageTimes deadlines;
 
-    /** Leases whose expiry counts as no return, because their clients could not settle them. */
+    /**
+     * Leases whose expiry does not count as a return, because their clients could not settle them.
+     */
     private final Offsets interrupted = new Offsets();
 
     /** Leases that began, were renewed or ended since the last {@link #write}. */
@@ -30,7 +33,7 @@ final class Leases {
         this.deadlines = new MessageTimes(backlog.queue().lane().times(), this::expire);
     }
 
-    /** Restores a lease of an earlier process. */
+    /** Restores a lease during recovery. */
     void restore(long offset, Stored lease) {
         tokens.put(offset, lease.token());
         deadlines.add(offset, lease.untilMillis());

@@ -10,22 +10,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is particular to messages of one partition that are left: priorities, times of their own,
- * and what a queue with limits has to know of each. Most queues have none of it. Used on the lane.
+ * The per-message attributes of a queue's remaining messages in one partition: priority, due time,
+ * expiry time and, for a queue with a length limit, size and arrival order. Most queues need none
+ * of them. Confined to the queue's executor ({@link QueueLane}).
  */
 final class MessageAttributes {
     private final OffsetsByLevel priorities = new OffsetsByLevel();
 
-    /** Payloads' bytes, where there is a limit for them. */
+    /** The payload sizes in bytes, recorded if the queue has a length limit. */
     private final OffsetTable sizes = new OffsetTable();
 
-    /** Which came first, where there is a limit. */
+    /** The arrival numbers, recorded if the queue has a length limit. */
     private final OffsetTable arrivals = new OffsetTable();
 
-    /** Those that are not delivered yet. */
+    /** The due times of delayed messages. */
     final MessageTimes dues;
 
-    /** Those that do not live for ever. */
+    /** The expiry times of messages that have their own. */
     final MessageTimes expiries;
 
     MessageAttributes(QueueLane lane, MessageTimes.Reached due, MessageTimes.Reached expired) {
@@ -33,7 +34,7 @@ final class MessageAttributes {
         expiries = new MessageTimes(lane.times(), expired);
     }
 
-    /** Whether there is something to remember of a message. */
+    /** Returns true if a message has attributes that must be recorded. */
     static boolean has(QueueLimits limits, RecordView record) {
         return limits.limited()
                 || Math.min(record.priority(), limits.maxPriority()) > 0
@@ -41,10 +42,10 @@ final class MessageAttributes {
                 || record.expiresAtMillis() != Long.MAX_VALUE;
     }
 
-    /** Remembers a message that has just come. */
+    /** Records the attributes of a new message. */
     void remember(QueueLimits limits, RecordView record) {
         long offset = record.offset();
-        if (limits.limited()) { // both, so that neither is missed when the other is asked for
+        if (limits.limited()) { // Record both, because the other kind of limit may be set later.
             arrivals.put(offset, limits.arrival(record.orderStamp()));
             sizes.put(offset, record.payloadBytes());
         }
@@ -57,7 +58,7 @@ final class MessageAttributes {
         }
     }
 
-    /** It is left no more. */
+    /** Removes the attributes of a message. */
     void forget(long offset) {
         priorities.remove(offset);
         sizes.remove(offset);
@@ -66,7 +67,7 @@ final class MessageAttributes {
         dues.remove(offset);
     }
 
-    /** A message lies elsewhere now. */
+    /** Moves the attributes of a message that was copied to offset {@code there} of {@code to}. */
     void move(long offset, MessageAttributes to, long there) {
         int priority = priorities.of(offset);
         if (priority > 0) {
@@ -87,7 +88,7 @@ final class MessageAttributes {
         return priorities.of(offset);
     }
 
-    /** 0 if nobody knows: there was no limit when it came. */
+    /** Returns a message's payload size, or 0 if unknown because it arrived without a limit. */
     long sizeBytes(long offset) {
         return Math.max(0, sizes.get(offset));
     }
@@ -96,22 +97,25 @@ final class MessageAttributes {
         return sizes.get(offset) != OffsetTable.NONE;
     }
 
-    /** It came before its size was asked for. */
+    /** Records the size of a message that arrived before the queue had a limit. */
     void weigh(RecordView record) {
         sizes.put(record.offset(), record.payloadBytes());
     }
 
-    /** Below that of all messages that came later. */
+    /**
+     * Returns a message's arrival number, which is higher for later messages, or {@link
+     * OffsetTable#NONE}.
+     */
     long arrival(long offset) {
         return arrivals.get(offset);
     }
 
-    /** Shows the messages that have a priority. */
+    /** Visits the messages that have a priority. */
     void eachPriority(OffsetsByLevel.Visitor visitor) {
         priorities.each(visitor);
     }
 
-    /** The log was cut there; how many of those that are gone were not due. */
+    /** Removes the delayed messages at or after {@code end} and returns their number. */
     int cut(long end) {
         List<Long> gone = new ArrayList<>();
         dues.each(
@@ -124,13 +128,13 @@ final class MessageAttributes {
         return gone.size();
     }
 
-    /** The queue ends. */
+    /** Cancels the timers when the queue ends. */
     void end() {
         dues.clear();
         expiries.clear();
     }
 
-    /** What it takes in memory, about. */
+    /** Returns the estimated heap usage in bytes. */
     long memoryBytes() {
         return priorities.sizeBytes()
                 + sizes.sizeBytes()
@@ -147,7 +151,7 @@ final class MessageAttributes {
         expiries.write(out);
     }
 
-    /** Reads what {@link #write} wrote, as far as it is about messages that are left. */
+    /** Reads the output of {@link #write}, keeping only the messages in {@code left}. */
     void read(ByteBuf in, QueueLimits limits, Offsets left) {
         OffsetsByLevel.read(in)
                 .each(

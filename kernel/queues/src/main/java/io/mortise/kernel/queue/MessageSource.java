@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Messages of one queue and partition that one kind of consumers gets: active ones, or dead ones.
- * Used on the lane.
+ * The messages of one queue and partition that go to one kind of consumer: either the active
+ * messages or the dead letters. Confined to the queue's executor ({@link QueueLane}).
  */
 abstract class MessageSource {
-    /** Whether it stands among those that have something to hand out. */
+    /** True if this source is in its dispatcher's list of sources with pending work. */
     boolean listed;
 
     abstract QueueReader queue();
@@ -25,77 +25,80 @@ abstract class MessageSource {
 
     abstract PartitionKey key();
 
-    // What waits.
+    // Ready messages.
 
-    /** Whether there is something to do. */
+    /** Returns true if this source has ready messages or unread records. */
     abstract boolean waits();
 
-    /** Whether nobody may get any of what waits before something else is settled. */
+    /** Returns true if no ready message can be delivered until another message is settled. */
     abstract boolean heldUp();
 
-    /** The highest priority of what waits. */
+    /** Returns the highest priority among the ready messages. */
     abstract int top();
 
-    /** Adds the lines of a priority and above that have messages. */
+    /** Adds the non-empty ready queues of {@code minPriority} and above to {@code into}. */
     abstract void collect(int minPriority, List<ReadyQueue> into);
 
     /** Returns true if older records of the partition still have to be searched for messages. */
     abstract boolean isSearching();
 
     /**
-     * Makes a step.
+     * Performs one step of reading and dispatching.
      *
-     * @param hands whether a consumer has room
-     * @return whether another is worth making at once
+     * @param hands true if a consumer has capacity
+     * @return true if another step should follow immediately
      */
     abstract boolean step(boolean hands);
 
-    /** The first message of a line that may be handed out, at or past {@code from}; -1: none. */
+    /** Returns the first deliverable offset of a ready queue at or after {@code from}, or -1. */
     abstract long next(ReadyQueue line, long from);
 
     /**
-     * Shows a message of a line.
+     * Processes a message that was read for a ready queue.
      *
-     * @param hands whether it may be handed out
-     * @return false if it waits, and all behind it; otherwise it was removed, or passed over
+     * @param hands true if the message may be delivered
+     * @return false if the message and all later ones must wait; true if it was removed or skipped
      */
     abstract boolean take(ReadyQueue line, RecordView record, boolean hands);
 
-    /** Messages may wait for so long; -1: for ever. */
+    /** Returns the queue's message time to live in milliseconds, or -1 if unlimited. */
     abstract long ttlMillis();
 
-    /** Whether nothing is known of any message but that it is there. */
+    /** Returns true if no per-message state exists, so that offsets can be removed in bulk. */
     abstract boolean plain();
 
-    /** So many more messages wait in a line, fewer if negative. */
+    /** Adjusts the number and size of ready messages by the given, possibly negative, amounts. */
     abstract void waiting(long more, long bytes);
 
-    /** What waited is dropped, or gone from the log: forget what there is to know of it. */
+    /** Removes the state of a ready message that was dropped or deleted from the log. */
     abstract void gone(long offset);
 
-    /** More has gone so than can be told one by one. */
+    /** Requires a snapshot at the next write, because the changes cannot be stored as a delta. */
     abstract void retell();
 
-    /** A message's payload, as far as it has to be known. */
+    /** Returns a message's payload size in bytes, or 0 if it is not tracked. */
     abstract long sizeBytes(long offset);
 
-    // With consumers.
+    // In-flight messages.
 
-    /** A consumer gets a message. */
+    /** Records that a message was delivered to a consumer. */
     abstract void handOut(long offset, AttachedConsumer consumer);
 
-    /** It is acknowledged, or nobody is to have it. */
+    /** Removes a message that was acknowledged or is to be discarded. */
     abstract void done(long offset);
 
-    /** A consumer wants nobody to have it. */
+    /** Handles a consumer's rejection of a message. */
     abstract void reject(long offset);
 
-    /** It comes back to its place. */
+    /** Requeues an in-flight message at its original position. */
     abstract void comeBack(long offset, ReturnReason how);
 
-    /** How often it came back; -1: a consumer may have had it, nobody knows how often. */
+    /**
+     * Returns a message's return count, or -1 if it may have been delivered an unknown number of
+     * times.
+     */
     abstract int returns(long offset);
 
-    /** Why it is dead; null if it lives. */
+    /** Returns the reason why a message was dead-lettered, or null if it is active. */
     abstract @Nullable DeathReason death(long offset);
 }

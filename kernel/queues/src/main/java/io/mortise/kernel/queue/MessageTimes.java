@@ -6,17 +6,20 @@ package io.mortise.kernel.queue;
 import io.mortise.kernel.timer.TimerService;
 import io.netty.buffer.ByteBuf;
 
-/** Times that some messages of one partition wait for, one for each. Used on the lane. */
+/**
+ * Timers for messages of one partition, at most one per message. Confined to the queue's executor
+ * ({@link QueueLane}).
+ */
 final class MessageTimes implements Timed {
-    /** What is not finished when its time comes is looked at again so much later. */
+    /** The delay before a callback that returned false is retried. */
     private static final long AGAIN_MILLIS = 1_000;
 
-    /** Is told. */
+    /** The callback for expired timers. */
     interface Reached {
         /**
-         * A message's time has come.
+         * Called when a message's timer expires.
          *
-         * @return false to be told again a little later
+         * @return false to be called again after a short delay
          */
         boolean reached(long offset);
     }
@@ -24,7 +27,7 @@ final class MessageTimes implements Timed {
     private final TimerService<Timed> alarms;
     private final Reached reached;
 
-    /** The timer of each. */
+    /** The timer handles, by offset. */
     private final OffsetTable timers = new OffsetTable();
 
     MessageTimes(TimerService<Timed> alarms, Reached reached) {
@@ -40,12 +43,12 @@ final class MessageTimes implements Timed {
         return timers.get(offset) != OffsetTable.NONE;
     }
 
-    /** Returns the time for which a contained message waits. */
+    /** Returns the expiry time of a message's timer, which must exist. */
     long atMillis(long offset) {
         return alarms.atMillis((int) timers.get(offset));
     }
 
-    /** Has a message wait, which does not yet. */
+    /** Starts a timer for a message that does not have one. */
     void add(long offset, long atMillis) {
         timers.put(offset, alarms.add(atMillis, this, offset));
     }
@@ -58,12 +61,12 @@ final class MessageTimes implements Timed {
         }
     }
 
-    /** The first message at or past {@code from} that waits, or -1. */
+    /** Returns the first offset at or after {@code from} that has a timer, or -1. */
     long next(long from) {
         return timers.next(from);
     }
 
-    /** A message that may wait lies elsewhere now. */
+    /** Moves a message's timer, if any, to offset {@code there} of {@code to}. */
     void move(long offset, MessageTimes to, long there) {
         long timer = timers.get(offset);
         if (timer != OffsetTable.NONE) {
@@ -73,7 +76,7 @@ final class MessageTimes implements Timed {
         }
     }
 
-    /** It waits no more. */
+    /** Cancels a message's timer, if any. */
     void remove(long offset) {
         long timer = timers.remove(offset);
         if (timer != OffsetTable.NONE) {
@@ -81,23 +84,23 @@ final class MessageTimes implements Timed {
         }
     }
 
-    /** Nothing waits any more. */
+    /** Cancels all timers. */
     void clear() {
         timers.each((offset, timer) -> alarms.remove((int) timer));
         timers.clear();
     }
 
-    /** Shows the offsets that wait. */
+    /** Visits the offsets that have a timer. */
     void each(Offsets.Visitor visitor) {
         timers.each((offset, timer) -> visitor.offset(offset));
     }
 
-    /** What it takes in memory, about. */
+    /** Returns the estimated heap usage in bytes. */
     long sizeBytes() {
         return timers.sizeBytes();
     }
 
-    /** Writes each with its time, for {@link OffsetTable#read}. */
+    /** Writes each offset with its expiry time, in the format of {@link OffsetTable#read}. */
     void write(ByteBuf out) {
         timers.write(out, timer -> alarms.atMillis((int) timer));
     }

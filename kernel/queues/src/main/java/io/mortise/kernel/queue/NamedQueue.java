@@ -27,7 +27,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/** A queue as others see it: passes what is asked on to its lane. Any thread. */
+/**
+ * The thread-safe handle of a queue. It forwards operations to the queue's executor ({@link
+ * QueueLane}).
+ */
 public sealed class NamedQueue implements Queue permits SourcedQueue {
     private static final long FIRST_CHECK_NANOS = 10_000_000L;
     private static final long LAST_CHECK_NANOS = 4_000_000_000L;
@@ -72,7 +75,10 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         }
     }
 
-    /** The log of its state was read again, and may lack what was noted last. */
+    /**
+     * Writes a snapshot of the queue, for example because the state log was reloaded and may lack
+     * the latest changes.
+     */
     void noteAgain() {
         reader.lane().execute(notes()::again);
     }
@@ -92,7 +98,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                         });
     }
 
-    /** Completes when all that was asked before was done. */
+    /** Calls {@code then} when all earlier operations are durable. */
     void whenDurable(QueueNotes.Confirmation then) {
         reader.lane().execute(() -> notes().whenDurable(then));
     }
@@ -132,7 +138,10 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         return reply.stage();
     }
 
-    /** Unless the queue was deleted meanwhile. */
+    /**
+     * Completes {@code reply} with {@code value}, or fails it if there is a refusal or the queue
+     * was deleted.
+     */
     <T> void complete(RepliedStage<T> reply, T value, @Nullable Refusal refusal) {
         reply.complete(value, refusal == null ? gone() : refusal);
     }
@@ -165,8 +174,8 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
     }
 
     /**
-     * The same for one who may not read everything: gets only what {@code readable} lets it, asked
-     * on the lane.
+     * Attaches a consumer that receives only the messages whose address passes {@code readable}.
+     * The predicate is evaluated on the queue's executor.
      */
     public QueueConsumer consume(
             ConsumerSpec consumer, QueueListener listener, Predicate<Address> readable) {
@@ -217,7 +226,8 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                                 Reason.INVALID_REQUEST,
                                 "queue '"
                                         + spec().name()
-                                        + "': whether it is ordered by key never changes");
+                                        + "': ordering by key cannot be changed after the queue is"
+                                        + " created");
                     }
                 });
     }
@@ -229,7 +239,10 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                 reply -> reader.statistics().take(counts -> complete(reply, counts, null)));
     }
 
-    /** What waits by now, with whatever was acknowledged to its publisher before the call. */
+    /**
+     * Returns a view of the ready messages, including all that were acknowledged to their
+     * publishers before this call.
+     */
     public CompletionStage<WaitingMessages> waiting(Executor executor) {
         return ask(
                 executor,
@@ -313,7 +326,10 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         notes().delete(refusal -> reply.complete(ready, refusal));
     }
 
-    /** The broker stops: what was settled is noted, and {@code then} runs on the lane. */
+    /**
+     * Writes pending settlements and closes the queue at shutdown, then runs {@code then} on the
+     * queue's executor.
+     */
     void close(Refusal reason, Runnable then) {
         reader.lane()
                 .execute(

@@ -9,12 +9,12 @@ import java.util.Arrays;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A number for each of some offsets of one partition, 16 bytes a row. Offsets are added in rising
- * order but for a few, so they are found by halving; what is removed gives way now and then. Not
- * thread-safe.
+ * A map from offsets of one partition to numbers, at 16 bytes per entry. Offsets are mostly added
+ * in ascending order and are found by binary search; removed entries are compacted occasionally.
+ * Not thread-safe.
  */
 final class OffsetTable {
-    /** No number. */
+    /** The value returned for an absent offset. */
     static final long NONE = -1;
 
     private static final long REMOVED = Long.MIN_VALUE;
@@ -27,7 +27,7 @@ final class OffsetTable {
     private int end;
     private int size;
 
-    /** Sees rows. */
+    /** Receives the entries of a table. */
     interface Visitor {
         void row(long offset, long number);
     }
@@ -36,7 +36,7 @@ final class OffsetTable {
         return size;
     }
 
-    /** Adds a row, or changes one. */
+    /** Adds or replaces an entry. */
     void put(long offset, long number) {
         int at = end == first || offset > offsets[end - 1] ? -1 - end : find(offset);
         if (at < 0) {
@@ -80,13 +80,13 @@ final class OffsetTable {
         end = kept;
     }
 
-    /** An offset's number, or {@link #NONE}. */
+    /** Returns the value for an offset, or {@link #NONE}. */
     long get(long offset) {
         int at = size == 0 ? -1 : find(offset);
         return at < 0 || numbers[at] == REMOVED ? NONE : numbers[at];
     }
 
-    /** The first offset at or past {@code from}, or -1. */
+    /** Returns the first offset at or after {@code from}, or -1. */
     long next(long from) {
         int at = find(from);
         at = at < 0 ? -1 - at : at;
@@ -96,7 +96,7 @@ final class OffsetTable {
         return at < end ? offsets[at] : -1;
     }
 
-    /** Removes a row; returns its number, or {@link #NONE}. */
+    /** Removes an entry and returns its value, or {@link #NONE}. */
     long remove(long offset) {
         int at = size == 0 ? -1 : find(offset);
         if (at < 0 || numbers[at] == REMOVED) {
@@ -127,7 +127,9 @@ final class OffsetTable {
         size = 0;
     }
 
-    /** Shows all, in the order of offsets; may change numbers from within. */
+    /**
+     * Visits all entries in offset order. The visitor may change the values of existing entries.
+     */
     void each(Visitor visitor) {
         for (int i = first; i < end; i++) {
             if (numbers[i] != REMOVED) {
@@ -136,18 +138,18 @@ final class OffsetTable {
         }
     }
 
-    /** What it takes in memory, about. */
+    /** Returns the estimated heap usage in bytes. */
     long sizeBytes() {
         return 2L * Long.BYTES * offsets.length;
     }
 
-    // As bytes: how many 4, then each as what offset and number are above those before it, in bytes
-    // of 7 bits, the lowest first; numbers may also be below: their sign is the lowest bit.
+    // Serialized form: the entry count (4 bytes), then each entry's offset and value as deltas from
+    // the previous entry. Deltas are varints, lowest 7 bits first; value deltas are zigzag-encoded.
 
     /**
-     * Writes all.
+     * Writes all entries.
      *
-     * @param written what is written for a number
+     * @param written maps each value to the number that is written
      */
     void write(ByteBuf out, LongUnaryOperator written) {
         out.writeInt(size);
@@ -172,7 +174,7 @@ final class OffsetTable {
         out.writeByte((int) left);
     }
 
-    /** Shows what {@link #write} wrote. */
+    /** Reads the output of {@link #write} and passes each entry to the visitor. */
     static void read(ByteBuf in, Visitor visitor) {
         long offset = 0;
         long value = 0;

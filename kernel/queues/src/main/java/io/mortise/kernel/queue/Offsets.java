@@ -18,14 +18,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
-/** A set of offsets of one partition, compact however many there are. Not thread-safe. */
+/** A compressed set of offsets of one partition. Not thread-safe. */
 final class Offsets {
-    /** As many are written one by one. */
+    /** Sets up to this size are serialized as a plain list. */
     private static final int FEW = 8;
 
     private static final long PART = 1L << 32;
 
-    /** Compressed bitmaps of the low halves, by the high half; made when there is one. */
+    /** Bitmaps of the low 32 bits, keyed by the high 32 bits. Allocated on first use. */
     private SortedMap<Integer, RoaringBitmap> parts = Collections.emptySortedMap();
 
     private int lastHigh = -1;
@@ -62,7 +62,7 @@ final class Offsets {
         return part != null && part.contains((int) offset);
     }
 
-    /** Whether it was not there. */
+    /** Adds an offset and returns true if it was absent. */
     boolean add(long offset) {
         RoaringBitmap part = part(offset);
         if (part == null) {
@@ -82,7 +82,7 @@ final class Offsets {
         parts.put(high, part);
     }
 
-    /** Whether it was there. */
+    /** Removes an offset and returns true if it was present. */
     boolean remove(long offset) {
         RoaringBitmap part = size == 0 ? null : part(offset);
         boolean removed = part != null && part.checkedRemove((int) offset);
@@ -90,7 +90,10 @@ final class Offsets {
         return removed;
     }
 
-    /** Removes what lies from {@code from} to below {@code to}; how many there were. */
+    /**
+     * Removes the offsets from {@code from} (inclusive) to {@code to} (exclusive) and returns their
+     * number.
+     */
     long remove(long from, long to) {
         long before = size;
         Iterator<Map.Entry<Integer, RoaringBitmap>> each = parts.entrySet().iterator();
@@ -115,7 +118,7 @@ final class Offsets {
         size = 0;
     }
 
-    /** Adds others, none of which is here. */
+    /** Adds all offsets of another set, which must be disjoint from this one. */
     void addAll(Offsets others) {
         others.parts.forEach(
                 (high, part) -> {
@@ -130,14 +133,14 @@ final class Offsets {
         size += others.size;
     }
 
-    /** Takes no more room than it must, if it is empty. */
+    /** Frees the bitmaps if the set is empty. */
     void trim() {
         if (size == 0) {
             clear();
         }
     }
 
-    /** The first at or past {@code from}, or -1. */
+    /** Returns the first offset at or after {@code from}, or -1. */
     long next(long from) {
         if (size == 0) {
             return -1;
@@ -152,7 +155,7 @@ final class Offsets {
         return -1;
     }
 
-    /** The first at or past {@code from} that passes, or -1. */
+    /** Returns the first offset at or after {@code from} that matches the predicate, or -1. */
     long next(long from, LongPredicate passes) {
         long next = next(from);
         while (next >= 0 && !passes.test(next)) {
@@ -161,17 +164,17 @@ final class Offsets {
         return next;
     }
 
-    /** Sees offsets. */
+    /** Receives the offsets of a set. */
     interface Visitor {
         void offset(long offset);
     }
 
-    /** Shows all, in order. */
+    /** Visits all offsets in ascending order. */
     void each(Visitor visitor) {
         parts.forEach((high, part) -> part.forEach((int low) -> visitor.offset(offset(high, low))));
     }
 
-    /** What it takes in memory, about. */
+    /** Returns the estimated heap usage in bytes. */
     long sizeBytes() {
         long bytes = 0;
         for (RoaringBitmap part : parts.values()) {
@@ -180,8 +183,9 @@ final class Offsets {
         return bytes;
     }
 
-    // As bytes: how many 4, and up to eight of them 8 each; otherwise -1 - parts 4, each with its
-    // high half 4, its length 4 and a bitmap in the format that all versions of Roaring share.
+    // Serialized form: for up to eight offsets, their count (4 bytes) and the offsets (8 bytes
+    // each). Otherwise -1 minus the bitmap count (4 bytes), then for each bitmap its high 32 bits
+    // (4 bytes), its length (4 bytes) and its content in the portable Roaring format.
 
     void write(ByteBuf out) {
         if (size <= FEW) {

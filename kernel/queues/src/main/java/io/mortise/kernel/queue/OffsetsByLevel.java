@@ -8,18 +8,18 @@ import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
 /**
- * Sets of offsets of one partition by a small number above 0; no offset is in two. Few numbers are
- * in use. Not thread-safe.
+ * Disjoint sets of offsets of one partition, keyed by a small positive number called the level.
+ * Intended for few levels. Not thread-safe.
  */
 final class OffsetsByLevel {
     private static final Offsets[] NONE = {};
 
-    /** By number - 1. */
+    /** The sets, indexed by level - 1. */
     private Offsets[] sets = NONE;
 
     private int size;
 
-    /** Sees offsets. */
+    /** Receives offsets with their levels. */
     interface Visitor {
         void offset(int level, long offset);
     }
@@ -44,7 +44,7 @@ final class OffsetsByLevel {
         size += set(level).add(offset) ? 1 : 0;
     }
 
-    /** An offset's level, or 0. */
+    /** Returns an offset's level, or 0 if it is absent. */
     int of(long offset) {
         for (int i = 0; i < sets.length && size > 0; i++) {
             if (sets[i].contains(offset)) {
@@ -54,7 +54,7 @@ final class OffsetsByLevel {
         return 0;
     }
 
-    /** The first offset at or past {@code from}, or -1. */
+    /** Returns the first offset at or after {@code from}, or -1. */
     long next(long from) {
         long first = -1;
         for (Offsets each : sets) {
@@ -74,7 +74,7 @@ final class OffsetsByLevel {
         return level;
     }
 
-    /** Removes what lies from {@code from} to below {@code to}. */
+    /** Removes the offsets from {@code from} (inclusive) to {@code to} (exclusive). */
     void remove(long from, long to) {
         for (Offsets each : sets) {
             size -= (int) each.remove(from, to);
@@ -86,7 +86,7 @@ final class OffsetsByLevel {
         size = 0;
     }
 
-    /** Shows all, level by level. */
+    /** Visits all offsets, level by level. */
     void each(Visitor visitor) {
         for (int i = 0; i < sets.length; i++) {
             int level = i + 1;
@@ -94,7 +94,7 @@ final class OffsetsByLevel {
         }
     }
 
-    /** What it takes in memory, about. */
+    /** Returns the estimated heap usage in bytes. */
     long sizeBytes() {
         long bytes = 0;
         for (Offsets each : sets) {
@@ -103,7 +103,7 @@ final class OffsetsByLevel {
         return bytes;
     }
 
-    // As bytes: how many sets 1, then each.
+    // Serialized form: the number of sets (1 byte), then each set.
 
     void write(ByteBuf out) {
         out.writeByte(size == 0 ? 0 : sets.length);

@@ -7,11 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What changed in one partition since it was noted last, and whether it takes less room to say all.
- * Used on the lane.
+ * The changes to a queue's state in one partition since the last write to the state log. Also
+ * decides between writing a delta and a snapshot. Confined to the queue's executor ({@link
+ * QueueLane}).
  */
 final class PartitionChanges {
-    /** So few are told whole each time. */
+    /** A partition with at most this many messages is always written as a snapshot. */
     private static final int FEW = 64;
 
     private static final long MIN_BYTES = 4096;
@@ -26,17 +27,17 @@ final class PartitionChanges {
     private boolean retold;
     private boolean idle;
 
-    /** A message is done with. */
+    /** Records that a message was settled. */
     void settle(long offset) {
         settled.add(offset);
     }
 
-    /** It is dead, and kept; see {@link DeadLetters} for the level. */
+    /** Records that a message is kept as a dead letter. See {@link DeadLetters} for the level. */
     void die(int level, long offset) {
         died.add(level, offset);
     }
 
-    /** It came back so often. */
+    /** Records a message's new return count. */
     void comeBack(long offset, int count) {
         if (returned.isEmpty()) {
             returned = new HashMap<>();
@@ -44,7 +45,7 @@ final class PartitionChanges {
         returned.put(offset, count);
     }
 
-    /** More changed than can be told. */
+    /** Requires a snapshot at the next write, because the changes cannot be stored as a delta. */
     void retell() {
         retold = true;
     }
@@ -62,9 +63,9 @@ final class PartitionChanges {
     }
 
     /**
-     * Whether it takes less room to say all.
+     * Returns true if a snapshot should be written instead of a delta.
      *
-     * @param left how many messages that would name
+     * @param left the number of messages that the snapshot would contain
      */
     boolean wholeDue(long left, long looked) {
         return retold
@@ -74,23 +75,28 @@ final class PartitionChanges {
                 || lookDue(looked);
     }
 
-    /** Whether a start would have much to look at again. */
+    /**
+     * Returns true if the stored read position is so old that recovery would read many records
+     * again.
+     */
     boolean lookDue(long looked) {
         return looked - lookedNoted > Math.max(LOOKED_DUE, wholeBytes);
     }
 
-    /** Whether it was told last that nothing is left below any {@link IdleMark}. */
+    /**
+     * Returns true if the partition was last written as idle, so that the {@link IdleMark} applies.
+     */
     boolean idle() {
         return idle;
     }
 
-    /** That was told. */
+    /** Records that the partition was written as idle. */
     void notedIdle(long looked) {
         noted(0, looked);
         idle = true;
     }
 
-    /** All was told. */
+    /** Records that a snapshot was written. */
     void noted(int bytes, long looked) {
         lookedNoted = looked;
         wholeBytes = bytes;
@@ -100,7 +106,7 @@ final class PartitionChanges {
         clear();
     }
 
-    /** The changes were told. */
+    /** Records that a delta was written. */
     void changesNoted(int bytes) {
         changedBytes += bytes;
         clear();

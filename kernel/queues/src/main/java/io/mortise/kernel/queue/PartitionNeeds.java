@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What all queues together still need of one partition. {@link QueueRegistry#survey} fills it in,
- * one lane after the other.
+ * The offsets of one partition that any queue still needs. {@link QueueRegistry#survey} fills it
+ * in, one {@link QueueLane} at a time.
  */
 public final class PartitionNeeds {
     private final Topic topic;
@@ -30,7 +30,7 @@ public final class PartitionNeeds {
         private int count;
         private boolean dense;
 
-        /** From {@code from} to below {@code to}. */
+        /** Creates the range from {@code from} (inclusive) to {@code to} (exclusive). */
         public Range(long from, long to) {
             this.from = from;
             this.to = to;
@@ -51,6 +51,8 @@ public final class PartitionNeeds {
     }
 
     /**
+     * Creates an empty result for a survey.
+     *
      * @param end an offset that was stable before the survey. A queue or binding that is added
      *     during the survey needs nothing below it.
      */

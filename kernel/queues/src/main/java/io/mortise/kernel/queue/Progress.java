@@ -12,24 +12,28 @@ import io.mortise.spi.broker.Partition;
 
 import org.jspecify.annotations.Nullable;
 
-/** How far a queue has looked at what is published to one partition. Used on the lane. */
+/**
+ * A queue's read position in one partition. Confined to the queue's executor ({@link QueueLane}).
+ */
 final class Progress {
     private final QueueReader queue;
 
-    /** Null while no filter of the queue may match here, or nobody leads the partition. */
+    /** Null while no filter of the queue can match in the partition, or it has no leader. */
     private @Nullable Feed feed;
 
-    /** Reads what was published while nobody looked. */
+    /** Reads the records between the queue's position and the feed. Null when caught up. */
     private @Nullable CatchUpReader behind;
 
-    /** What was acknowledged of that. */
+    /** The offsets that are already acknowledged but have not been read again yet. */
     private Offsets doneBefore;
 
-    // Where it stands without a feed: a LogPosition.
+    // The two parts of the LogPosition that applies while there is no feed.
     private long looked;
     private long within;
 
-    /** Nothing below is the queue's, though its feed may still offer it. */
+    /**
+     * The start offset. Earlier records do not belong to the queue, even if the feed offers them.
+     */
     private long first;
 
     Progress(QueueReader queue, Place from, long first) {
@@ -41,9 +45,9 @@ final class Progress {
     }
 
     /**
-     * A partition that is read from now on.
+     * Starts following a partition's feed.
      *
-     * @param from the first record that was not looked at
+     * @param from the offset of the first unread record
      */
     void follow(Feed opened, long from) {
         feed = opened;
@@ -55,7 +59,7 @@ final class Progress {
         }
     }
 
-    /** Forgets how far it came: the queue's messages are those from {@code offset} on. */
+    /** Resets the position, so that the queue's messages are those from {@code offset} on. */
     void beginAt(Feed opened, long offset) {
         end();
         behind = null;
@@ -65,22 +69,28 @@ final class Progress {
         follow(opened, offset);
     }
 
-    /** Where it was told to begin; 0 if it never was. */
+    /** Returns the start offset, or 0 if none was set. */
     long first() {
         return first;
     }
 
-    /** Whether an offset lies below where it was told to begin. */
+    /** Returns true if an offset is below the start offset. */
     boolean beforeStart(long offset) {
         return offset < first;
     }
 
-    /** Where the last leader's time ended: the log may have lost its end with the power. */
+    /**
+     * Returns the offset at which the previous leadership ended. It may be below a stored position
+     * if the log lost its tail in a power failure.
+     */
     static long end(Partition partition) {
         return Feeds.leadershipStart(partition);
     }
 
-    /** The log was cut at {@code end}; returns where it reads on. */
+    /**
+     * Applies a truncation of the log at {@code end} and returns the offset at which reading
+     * resumes.
+     */
     long cut(long end) {
         doneBefore.remove(end, Long.MAX_VALUE);
         first = Math.min(first, end);
@@ -88,12 +98,12 @@ final class Progress {
         return Math.min(looked, end);
     }
 
-    /** Whether nobody knows yet where the queue begins here. */
+    /** Returns true if the queue's initial position in this partition is not determined yet. */
     boolean unsettled() {
         return feed == null && looked == StoredQueue.UNSETTLED;
     }
 
-    /** Nobody leads the partition, and the queue wants what is published when somebody does. */
+    /** Defers the initial position until the partition has a leader. */
     void unsettle() {
         feed = null;
         looked = StoredQueue.UNSETTLED;
@@ -103,17 +113,20 @@ final class Progress {
         return feed;
     }
 
-    /** Whether what its feed offers is still to come. */
+    /** Returns true if the queue is still reading older records and has not reached its feed. */
     boolean behind() {
         return behind != null;
     }
 
-    /** Returns true if it is behind in a partition that can be read. */
+    /** Returns true if the queue is behind its feed and the partition is readable. */
     boolean isCatchingUp() {
         return behind != null && !behind.isUnavailable();
     }
 
-    /** What was looked at: {@link #looked}, and perhaps a part of a transaction there. */
+    /**
+     * Returns the read position: {@link #looked}, and possibly a position within the transaction
+     * that commits there.
+     */
     LogPosition position() {
         if (behind != null) {
             return behind.position();
@@ -124,13 +137,13 @@ final class Progress {
         return beforeStart(feed.committed()) ? LogPosition.at(first) : feed.position();
     }
 
-    /** Nothing that is still to be looked at lies below. */
+    /** Returns a lower bound for the offsets that the queue still has to read. */
     long neededFrom() {
-        // Who is behind does not know how far back the transactions reach that it will come to.
+        // A reader that is behind cannot know where the transactions ahead of it began.
         return behind != null || feed == null ? 0 : feed.neededFrom();
     }
 
-    /** Everything that became visible below was looked at. */
+    /** Returns the offset below which the queue has read all records that became visible. */
     long looked() {
         if (behind != null) {
             return behind.next();
@@ -139,9 +152,9 @@ final class Progress {
     }
 
     /**
-     * Makes a step towards its feed.
+     * Performs one step of catching up with the feed.
      *
-     * @return whether another is worth making at once
+     * @return true if another step should follow immediately
      */
     boolean catchUp() {
         if (behind == null) {
@@ -168,12 +181,12 @@ final class Progress {
         }
     }
 
-    /** Done with already, of what is still to be looked at. */
+    /** Returns the offsets that are already settled but have not been read again yet. */
     Offsets doneBefore() {
         return doneBefore;
     }
 
-    /** Nothing is read any more. */
+    /** Stops the catch-up reader. */
     void end() {
         if (behind != null) {
             behind.end();

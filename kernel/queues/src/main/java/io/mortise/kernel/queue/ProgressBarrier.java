@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Waits until a queue has looked at everything up to certain offsets: what was published by then is
- * its, or is not. Used on the lane.
+ * Waits until a queue has read its partitions up to given offsets, so that it knows which of the
+ * earlier records belong to it. Confined to the queue's executor ({@link QueueLane}).
  */
 final class ProgressBarrier implements Runnable {
     private static final long PAUSE_NANOS = 1_000_000L;
@@ -23,7 +23,7 @@ final class ProgressBarrier implements Runnable {
     private final Map<Backlog, Goal> goals = new HashMap<>(4);
     private final List<Runnable> then = new ArrayList<>(1);
 
-    /** An offset that may never be reached, if the log is cut before. */
+    /** A target offset, which is lowered if the log is truncated before it. */
     private static final class Goal {
         final CutWatch cuts;
         long offset;
@@ -38,7 +38,7 @@ final class ProgressBarrier implements Runnable {
         this.queue = queue;
     }
 
-    /** Waits for a partition, if the queue has not come so far. */
+    /** Adds a target offset for a partition, unless the queue has already reached it. */
     void at(Backlog backlog, long offset) {
         Feed feed = backlog.progress().feed();
         if (feed != null && backlog.progress().looked() < offset) {
@@ -46,21 +46,21 @@ final class ProgressBarrier implements Runnable {
         }
     }
 
-    /** Runs {@code task} at the end, in the order of these calls. */
+    /** Adds a task to run when all targets are reached. Tasks run in the order of these calls. */
     void then(Runnable task) {
         then.add(task);
     }
 
-    /** The offset waited for; 0 if it is reached. */
+    /** Returns the target offset for a partition, or 0 if it has been reached. */
     long until(Backlog backlog) {
         Goal goal = goals.get(backlog);
         return goal == null ? 0 : goal.offset;
     }
 
-    /** Looks how far it is, and again a little later. */
+    /** Runs the tasks if all targets are reached; otherwise checks again after a pause. */
     @Override
     public void run() {
-        // One run serves all feeds of the lane.
+        // Running one feed runs all feeds of the queue's executor.
         goals.keySet().stream()
                 .map(it -> it.progress().feed())
                 .filter(Objects::nonNull)

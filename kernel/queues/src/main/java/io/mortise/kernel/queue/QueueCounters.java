@@ -15,18 +15,18 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 
-/** What queues count together. Any thread. */
+/** The metrics shared by all queues. Thread-safe. */
 final class QueueCounters implements AutoCloseable {
-    /** Messages handed to consumers. */
+    /** Messages delivered to consumers. */
     final Counter delivered;
 
-    /** Messages that came back from consumers. */
+    /** Messages that consumers returned unacknowledged. */
     final Counter returned;
 
-    /** Messages handed to consumers that may have been with one before. */
+    /** Delivered messages that may have been delivered before. */
     final Counter redelivered;
 
-    /** Messages that were gone from their topics before a consumer got them. */
+    /** Messages that were deleted from their topics before they were delivered. */
     final Counter overtaken;
 
     /** See {@link QueueRegistry#recoveryBytes}. */
@@ -40,20 +40,23 @@ final class QueueCounters implements AutoCloseable {
     private final List<Registration> gauges;
 
     /**
-     * @param oldestSeconds age of the oldest message that waits
+     * Registers the queue metrics.
+     *
+     * @param oldestSeconds supplies the age of the oldest ready message
      */
     QueueCounters(Metrics metrics, DoubleSupplier oldestSeconds) {
         delivered =
                 metrics.counter(
-                        "mortise_queue_delivered_messages_total", "Messages handed to consumers");
+                        "mortise_queue_delivered_messages_total",
+                        "Messages delivered to consumers");
         returned =
                 metrics.counter(
                         "mortise_queue_returned_messages_total",
-                        "Messages that came back from consumers unacknowledged");
+                        "Messages that consumers returned unacknowledged");
         redelivered =
                 metrics.counter(
                         "mortise_queue_redelivered_messages_total",
-                        "Messages handed to consumers that may have been with one before");
+                        "Delivered messages that may have been delivered before");
         for (DeathReason reason : DeathReason.values()) {
             dead.put(
                     reason,
@@ -66,7 +69,7 @@ final class QueueCounters implements AutoCloseable {
         overtaken =
                 metrics.counter(
                         "mortise_queue_overtaken_messages_total",
-                        "Messages gone from their topics before a consumer got them");
+                        "Messages deleted from their topics before they were delivered");
         gauges =
                 List.of(
                         metrics.gauge(
@@ -75,7 +78,7 @@ final class QueueCounters implements AutoCloseable {
                                 readyNow::sum),
                         metrics.gauge(
                                 "mortise_queue_in_flight_messages",
-                                "Messages that consumers have and did not settle",
+                                "Delivered messages that are not settled yet",
                                 inFlightNow::sum),
                         metrics.gauge(
                                 "mortise_queue_delayed_messages",
@@ -83,15 +86,15 @@ final class QueueCounters implements AutoCloseable {
                                 delayedNow::sum),
                         metrics.gauge(
                                 "mortise_queue_kept_dead_messages",
-                                "Dead messages that nobody has seen to",
+                                "Dead letters that are kept and not processed yet",
                                 deadNow::sum),
                         metrics.gauge(
                                 "mortise_queue_oldest_message_seconds",
-                                "For how long the oldest message waits, as of some seconds ago",
+                                "Age of the oldest ready message, updated every few seconds",
                                 oldestSeconds));
     }
 
-    /** A message has died. */
+    /** Counts a message that left its queue unacknowledged. */
     void died(DeathReason reason) {
         dead.get(reason).add(1);
     }

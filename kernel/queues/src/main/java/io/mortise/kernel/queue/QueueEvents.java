@@ -30,8 +30,8 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * The events of a stored queue: one byte of kind, then fields, big endian, text behind a 32-bit
- * length. Kinds are never reused.
+ * Encodes and applies the state-log events of a durable queue. An event is one type byte followed
+ * by big-endian fields; strings have a 32-bit length prefix. Type codes are never reused.
  */
 final class QueueEvents implements StateCodec<QueueRecord> {
     private static final byte STATE = 1;
@@ -41,22 +41,24 @@ final class QueueEvents implements StateCodec<QueueRecord> {
     private static final byte OPTIONS = 5;
     private static final byte MARK = 6;
 
-    /** How a partition is told: all there is to say, what changed, or that it is no more. */
+    /** The encodings of a partition's state: a snapshot, a delta, or the partition's removal. */
     private static final byte WHOLE = 1;
 
     private static final byte CHANGES = 2;
     private static final byte GONE = 3;
 
-    /** All there is to say where nothing is left. */
+    /** The snapshot of a partition that has no messages. */
     private static final byte IDLE = 4;
 
-    /** All there is to say, in the middle of a transaction. */
+    /** A snapshot whose read position is inside a transaction. */
     private static final byte WHOLE_WITHIN = 5;
 
     /** Added to one of the above if the partition's leases follow. */
     private static final byte WITH_LEASES = 64;
 
-    /** Of a queue's options: what is set, and what follows. */
+    /**
+     * Flags of the queue options, which show the options that are set and the fields that follow.
+     */
     private static final byte ORDERED_BY_KEY = 1;
 
     private static final byte RETRY_DELAY = 2;
@@ -81,17 +83,18 @@ final class QueueEvents implements StateCodec<QueueRecord> {
     private volatile @Nullable Consumer<String> active;
 
     /**
-     * Queues live from now on: what becomes of them is theirs to know.
+     * Ends recovery. From now on the running queues own their state, and events are no longer
+     * decoded into a second copy.
      *
-     * @param retells has the queue of a key note all there is to say
+     * @param retells makes the queue with the given key write a snapshot
      */
     void live(Consumer<String> retells) {
         active = retells;
     }
 
-    // What the lanes append.
+    // Encoding of events.
 
-    /** Everything; what was noted before is void. */
+    /** Encodes a snapshot of a queue, which supersedes all its earlier events. */
     static ByteBuf state(
             QueueSpec spec,
             @Nullable QueueSource source,
@@ -124,14 +127,14 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         return out;
     }
 
-    /** How it treats its messages from now on. */
+    /** Encodes a change of a queue's options. */
     static ByteBuf options(QueueOptions options) {
         ByteBuf out = Unpooled.buffer().writeByte(OPTIONS);
         writeOptions(out, options);
         return out.writeInt(0);
     }
 
-    /** A filter, and where the queue stood in the partitions that it may match in. */
+    /** Encodes an added filter and the queue's state in the partitions in which it may match. */
     static ByteBuf filterAdded(String filter, Collection<Backlog> backlogs) {
         return filter(FILTER_ADDED, filter, backlogs);
     }
@@ -148,7 +151,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         return out;
     }
 
-    /** How the queue stands in some partitions, each told in the way that takes less room. */
+    /** Encodes a queue's state in the given partitions, each as a snapshot or a delta. */
     static ByteBuf standing(Collection<Backlog> backlogs) {
         ByteBuf out = Unpooled.buffer().writeByte(STANDING).writeInt(backlogs.size());
         for (Backlog each : backlogs) {
@@ -204,7 +207,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         backlog.changes().noted(out.writerIndex() - before, looked);
     }
 
-    /** Sets that have no offset in common: how many 2, then each. */
+    /** Writes the remaining messages as disjoint sets: their count (2 bytes), then each set. */
     private static void writeLeft(ByteBuf out, Backlog backlog) {
         int count = out.writerIndex();
         out.writeShort(0);
@@ -256,7 +259,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         returns.forEach((offset, count) -> out.writeLong(offset).writeInt(count));
     }
 
-    // What they add up to.
+    // Applying events.
 
     @Override
     public @Nullable QueueRecord apply(
@@ -276,7 +279,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         if (stored != null) {
             apply(stored, kind, in);
         }
-        return current; // null before its whole state, and after its end
+        return current; // Null before the queue's first snapshot and after its deletion.
     }
 
     private void apply(StoredQueue queue, byte kind, ByteBuf in) {
@@ -285,7 +288,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
             case FILTER_REMOVED -> queue.filters.remove(readText(in));
             case OPTIONS -> queue.change(readOptions(in));
             case STANDING -> {
-                // only the partitions
+                // This event contains only partition states.
             }
             default -> throw new IllegalStateException("queue event of unknown kind " + kind);
         }
@@ -304,7 +307,9 @@ final class QueueEvents implements StateCodec<QueueRecord> {
                                 queue.places.computeIfAbsent(partition, any -> new Place()), in);
                 case GONE -> queue.places.remove(partition);
                 case IDLE -> queue.places.put(partition, readIdle(in));
-                default -> throw new IllegalStateException("a partition is told as " + how);
+                default ->
+                        throw new IllegalStateException(
+                                "queue event has an unknown partition encoding: " + how);
             }
             if ((how & WITH_LEASES) != 0) {
                 Place place = Objects.requireNonNull(queue.places.get(partition));
@@ -351,7 +356,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         return kind == STATE || kind == MARK;
     }
 
-    /** The numbers of changes go on. */
+    /** Returns the snapshot event with the current change number, so that numbering continues. */
     @Override
     public ByteBuf instead(@Nullable QueueRecord current, ByteBuf event) {
         if (current == null) {
@@ -364,11 +369,11 @@ final class QueueEvents implements StateCodec<QueueRecord> {
 
     @Override
     public String afterDamage() {
-        return "Queues that may lack a change may deliver messages again that were acknowledged;"
-                + " those that are dropped have to be declared again";
+        return "Queues that may have lost a change may redeliver acknowledged messages; dropped"
+                + " queues must be declared again";
     }
 
-    /** A queue in use notes itself. */
+    /** Encodes nothing, and asks the running queue to write its own snapshot instead. */
     @Override
     public boolean encode(String key, QueueRecord queue, ByteBuf out) {
         Consumer<String> retells = active;
@@ -378,7 +383,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         return false;
     }
 
-    // The whole state.
+    // Decoding of snapshots.
 
     private StoredQueue readState(ByteBuf in) {
         StoredQueue queue = new StoredQueue(readSpec(in));

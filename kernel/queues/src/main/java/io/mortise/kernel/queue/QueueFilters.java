@@ -28,8 +28,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The filters of one queue: what is published and matches is told by their feeds, and is the
- * queue's if the filter was there already. Used on the lane but for {@link #list}.
+ * The filters of one queue. Feeds offer the matching records, and a record belongs to the queue if
+ * the filter existed when it was published. Confined to the queue's executor ({@link QueueLane}).
+ * Only {@link #list} may be called from other threads.
  */
 final class QueueFilters {
     private final QueueReader queue;
@@ -40,13 +41,13 @@ final class QueueFilters {
      */
     private Map<QueueFilter, Held> filters = Map.of();
 
-    /** Filters that do not hold yet for all that their feeds will offer. */
+    /** New filters whose feeds may still offer records published before the filter was added. */
     private Map<Held, ProgressBarrier> young = Map.of();
 
     /** The number of filters that have a selector. */
     private int selectors;
 
-    /** One of them. */
+    /** A subscribed filter with its optional selector. */
     private record Held(Bound bound, @Nullable CompiledSelector selector) {
         AddressFilter addresses() {
             return bound.filter();
@@ -65,12 +66,15 @@ final class QueueFilters {
         this.queue = queue;
     }
 
-    /** The filters now. Any thread. */
+    /** Returns the current filters. Thread-safe. */
     synchronized List<QueueFilter> list() {
         return List.copyOf(filters.keySet());
     }
 
-    /** Those that hold for whatever comes: others are noted once they do. */
+    /**
+     * Returns the stored form of the filters that are fully in effect. The others are stored once
+     * they are.
+     */
     List<String> grownTexts() {
         return filters.values().stream()
                 .filter(it -> !young.containsKey(it))
@@ -82,12 +86,12 @@ final class QueueFilters {
         return queue.lane().delivery();
     }
 
-    /** Those that an earlier process had. */
+    /** Restores the stored filters during recovery. */
     void resume(Collection<String> stored) {
         stored.stream().map(FilterTexts::read).forEach(filter -> put(filter, hold(filter)));
     }
 
-    /** Those of a new queue; {@code then} runs when they hold for whatever comes. */
+    /** Adds the filters of a new queue and runs {@code then} when they are fully in effect. */
     void begin(Collection<AddressFilter> first, Runnable then) {
         ProgressBarrier look = new ProgressBarrier(queue);
         List<Held> all = new ArrayList<>();
@@ -127,14 +131,14 @@ final class QueueFilters {
         return filters;
     }
 
-    /** Feeds of topics that may hold what any filter matches. */
+    /** Returns the feeds of the topics in which any filter may match. */
     Set<Feed> feeds() {
         Set<Feed> found = new LinkedHashSet<>();
         filters.values().forEach(each -> delivery().feeds().addMatching(each.addresses(), found));
         return found;
     }
 
-    /** Whether records of a topic may match. */
+    /** Returns true if any filter may match records of a topic. */
     boolean mayMatchIn(Topic topic) {
         for (Held each : filters.values()) {
             if (Feeds.mayHold(topic, each.addresses())) {
@@ -183,9 +187,9 @@ final class QueueFilters {
         return added;
     }
 
-    /** Nobody can tell where it ends: it begins where that partition is led again. */
+    /** Defers a filter's start in a partition without a leader, whose end offset is unknown. */
     private void beginWhenLed(Topic topic, PartitionKey partition) {
-        if (!mayMatchIn(topic)) { // otherwise it has its place already
+        if (!mayMatchIn(topic)) { // Otherwise the queue already has a position.
             queue.backlog(partition).progress().unsettle();
         }
     }
@@ -214,12 +218,15 @@ final class QueueFilters {
                 });
     }
 
-    /** Whether all of them hold for whatever comes. */
+    /** Returns true if all filters are fully in effect. */
     boolean grown() {
         return young.isEmpty();
     }
 
-    /** Whether a filter matches, with its selector, that was there when it was published. */
+    /**
+     * Returns true if a record matches a filter, including its selector, that existed when the
+     * record was published.
+     */
     boolean own(Backlog backlog, RecordView record) {
         if (young.isEmpty() && selectors == 0) {
             return true;
@@ -237,7 +244,7 @@ final class QueueFilters {
         return false;
     }
 
-    /** Nothing is told any more. */
+    /** Unsubscribes all filters. */
     void end() {
         filters.values().forEach(each -> delivery().unsubscribe(each.bound));
         synchronized (this) {

@@ -29,14 +29,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Where some queues of one tenant live: a loop without a thread of its own, whose feeds read for
- * all of them at once. Everything of a queue happens here but the calls of its consumers.
+ * The serial executor for a group of queues of one tenant. It has no thread of its own, and its
+ * feeds read for all its queues at once. All work of a queue runs here, except for the callbacks of
+ * its consumers.
  */
 final class QueueLane {
     private static final int STRAGGLER_PARTITIONS = 4;
     private static final int RESTS = 64;
 
-    /** Queues hold what they need; beyond a little, what else is there goes. */
+    /**
+     * The settings of the stragglers topic. Retention is small, because queues hold the records
+     * that they need.
+     */
     private static final Map<String, String> STRAGGLERS =
             Map.of(
                     "durability",
@@ -64,13 +68,15 @@ final class QueueLane {
     private final QueueCounters counters;
     private final Consumer<String> freed;
 
-    /** Lists of late, by a part of their hash. */
+    /** A cache of recent idle-partition lists, keyed by a part of their hash code. */
     private final Map<Integer, List<IdlePartition>> rests = new HashMap<>();
 
     private boolean creating;
 
     /**
-     * @param freed told the key of a queue whose name is free again
+     * Creates the executor and its feeds and timers.
+     *
+     * @param freed called with the key of a deleted queue, whose name can be reused
      */
     QueueLane(
             DeliveryServices services,
@@ -111,45 +117,45 @@ final class QueueLane {
         return notes;
     }
 
-    /** One list for all queues that rest alike. */
+    /** Returns an equal cached list if there is one, so that idle queues share one instance. */
     List<IdlePartition> shared(List<IdlePartition> rows) {
         return rests.merge(
                 rows.hashCode() % RESTS, rows, (known, made) -> made.equals(known) ? known : made);
     }
 
-    /** What all queues count together. */
+    /** Returns the metrics shared by all queues. */
     QueueCounters counters() {
         return counters;
     }
 
-    /** The name of a queue is free again. */
+    /** Makes the name of a deleted queue available again. */
     void free(String key) {
         freed.accept(key);
     }
 
-    /** What its queues need of their topics. */
+    /** Returns the retention holds of this executor's queues. */
     LaneRetention holds() {
         return holds;
     }
 
-    /** How far idle queues have looked, the one of this key among them. Any thread. */
+    /** Returns the idle checkpoint that covers the queue with the given key. Thread-safe. */
     IdleMark idleMark(String key) {
         return idleMarks.computeIfAbsent(
                 log.shard(key), shard -> new IdleMark(this, tenant, log, shard));
     }
 
-    /** Notes that anew where it is worth it. */
+    /** Writes the idle checkpoints that are due. */
     void moveIdleMarks() {
         idleMarks.values().forEach(IdleMark::move);
     }
 
-    /** A partition that is led here, or null. */
+    /** Returns a partition if this node leads it, otherwise null. */
     @Nullable Partition partition(PartitionKey key) {
         Topic topic = services.topics().find(key.topic());
         return topic == null ? null : topic.partition(key.index());
     }
 
-    /** Where messages are kept that lay too far behind the others; null: soon. */
+    /** Returns the topic to which stragglers are copied, or null while it is being created. */
     @Nullable Topic stragglers() {
         Topic found = services.topics().find(TenantId.DEFAULT, TopicNames.STRAGGLERS);
         if (found == null && !creating) {
@@ -167,27 +173,27 @@ final class QueueLane {
         return found;
     }
 
-    /** What waits for a time of day. */
+    /** Returns the timer service for wall-clock times. */
     TimerService<Timed> times() {
         return times;
     }
 
-    /** What waits for so long. */
+    /** Returns the timer service for durations. */
     TimerService<Timed> durations() {
         return durations;
     }
 
-    /** Runs a task here, behind those that were given before. Any thread. */
+    /** Runs a task on this executor, after those submitted earlier. Thread-safe. */
     void execute(Runnable task) {
         turn.loop().execute(task);
     }
 
-    /** Runs a task here after a while. Any thread. */
+    /** Runs a task on this executor after a delay. Thread-safe. */
     void later(Runnable task, long nanos) {
         services.scheduler().schedule(() -> execute(task), nanos);
     }
 
-    /** What is in {@link ReservedMessages} now. */
+    /** Returns the messages that transactions currently hold as {@link ReservedMessages}. */
     Set<QueuedMessage> reserved() {
         return reserved;
     }

@@ -9,9 +9,12 @@ import io.mortise.spi.queue.QueueOptions.Overflow;
 
 import java.util.Collection;
 
-/** How many messages a queue has, against its limits. Used on the lane but for {@link #accepts}. */
+/**
+ * Counts a queue's messages and checks them against its limits. Confined to the queue's executor
+ * ({@link QueueLane}). Only {@link #accepts} may be called from other threads.
+ */
 final class QueueLimits {
-    /** Beyond this, messages are handed out one by one until gaps close. */
+    /** Above this state size, messages are delivered one at a time until the state shrinks. */
     private static final long MAX_STATE_BYTES = 32 << 20;
 
     private static final int RUNS_PER_LOOK = 64;
@@ -39,7 +42,10 @@ final class QueueLimits {
         judge();
     }
 
-    /** Whether it has to be known which message is the oldest, and how large each is. */
+    /**
+     * Returns true if the queue has a length limit, which requires each message's size and arrival
+     * order.
+     */
     boolean limited() {
         return options.maxMessages() >= 0 || options.maxBytes() >= 0;
     }
@@ -55,12 +61,12 @@ final class QueueLimits {
         return arrival;
     }
 
-    /** An earlier process came so far. */
+    /** Raises the highest arrival number seen to at least {@code until}. */
     void arrived(long until) {
         arrivals = Math.max(arrivals, until);
     }
 
-    /** Looks now and then at what is remembered of messages. */
+    /** Ends a dispatch run, and periodically recomputes the size of the per-message state. */
     void endRun(Collection<Backlog> backlogs) {
         if (++runs % RUNS_PER_LOOK == 0 || stateBytes > MAX_STATE_BYTES) {
             stateBytes = 0;
@@ -70,17 +76,20 @@ final class QueueLimits {
         }
     }
 
-    /** Whether consumers have as many messages as they may. */
+    /** Returns true if the limit of in-flight messages is reached. */
     boolean saturated() {
         return options.maxInFlight() >= 0 && inFlight >= options.maxInFlight();
     }
 
-    /** That, or it could not be told what is acknowledged if many more gaps opened. */
+    /**
+     * Returns true if delivery must pause, because the in-flight limit is reached or more
+     * acknowledgement gaps would make the state too large to store.
+     */
     boolean full() {
         return saturated() || stateBytes > MAX_STATE_BYTES && inFlight > 0;
     }
 
-    /** So many more messages wait. */
+    /** Adjusts the number and size of ready messages. */
     void ready(long more, long bytes) {
         ready += more;
         readyBytes += bytes;
@@ -99,29 +108,29 @@ final class QueueLimits {
                 || options.maxBytes() >= 0 && readyBytes >= options.maxBytes() + beyond;
     }
 
-    /** Whether the oldest message has to go. */
+    /** Returns true if the oldest message must be dropped to meet the length limit. */
     boolean overflows() {
         return limited() && ready > 0 && options.overflow() == Overflow.DROP_HEAD && reaches(1);
     }
 
-    /** Whether a publisher may add a message. Any thread. */
+    /** Returns true if the queue accepts new messages. Thread-safe. */
     boolean accepts() {
         return accepts;
     }
 
-    /** So many more are not due yet. */
+    /** Adjusts the number of delayed messages. */
     void delayed(long more) {
         delayed += more;
         counters.delayed(more);
     }
 
-    /** So many more are with consumers. */
+    /** Adjusts the number of in-flight messages. */
     void inFlight(long more) {
         inFlight += more;
         counters.inFlight(more);
     }
 
-    /** So many more are dead and kept. */
+    /** Adjusts the number of kept dead letters. */
     void dead(long more) {
         dead += more;
         counters.dead(more);

@@ -14,14 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where a durable queue notes what must outlive the process, once per turn of its lane; nowhere,
- * for one that does not outlive it. What the log refuses is told again, whole. Used on the lane.
+ * Writes a durable queue's changes to the state log, once per iteration of its executor. It writes
+ * nothing for a transient queue. If the log refuses a write, a snapshot is written instead.
+ * Confined to the queue's executor ({@link QueueLane}).
  */
 final class QueueNotes {
     private static final Logger LOG = LoggerFactory.getLogger(QueueNotes.class);
     private static final long RETRY_NANOS = 100_000_000L;
 
-    /** Told whether what was noted before is durable. */
+    /** Called when the preceding changes are durable, or with the refusal if they failed. */
     @FunctionalInterface
     interface Confirmation {
         void completed(@Nullable Refusal refusal);
@@ -31,25 +32,25 @@ final class QueueNotes {
     private final String key;
     private final boolean durable;
 
-    // Without a list of their own for most of the time.
+    // Both lists are usually empty and are allocated on demand.
     private List<Backlog> dirty = List.of();
     private List<Confirmation> waiting = List.of();
 
     private boolean scheduled;
 
-    /** So many notes are not known to be durable yet. */
+    /** The number of writes that are not yet known to be durable. */
     private int underWay;
 
-    /** How many notes there were. */
+    /** The number of writes so far. */
     private long appended;
 
     /**
-     * The number of the first note that says all, behind the last one that the log refused: what an
-     * earlier one confirmed may build on what is lost.
+     * The number of the first snapshot write after the last refused write. An earlier write
+     * confirms nothing, because it may depend on a lost one.
      */
     private long sound;
 
-    /** Whether all is to be told at once, soon: nothing was yet, or the log refused something. */
+    /** True if a snapshot is pending, because nothing was written yet or a write was refused. */
     private boolean untold = true;
 
     private boolean ended;
@@ -66,23 +67,23 @@ final class QueueNotes {
         return more;
     }
 
-    /** The queue's, in the log. */
+    /** Returns the queue's key in the state log. */
     String key() {
         return key;
     }
 
-    /** The queue is new; {@code then} is told once it is durable. */
+    /** Writes the first snapshot of a new queue and calls {@code then} once it is durable. */
     void begin(Confirmation then) {
         whenDurable(then);
         again();
     }
 
-    /** An earlier process has told all. */
+    /** Records that the state log already contains this recovered queue. */
     void resume() {
         untold = false;
     }
 
-    /** Something changed in a partition: it is told at the end of the turn. */
+    /** Marks a partition as changed, to be written at the end of the executor's iteration. */
     void dirty(Backlog backlog) {
         if (durable && !ended && !backlog.dirty) {
             backlog.dirty = true;
@@ -98,7 +99,10 @@ final class QueueNotes {
         }
     }
 
-    /** Tells {@code then} once all that changed so far is durable; soon, if nothing is kept. */
+    /**
+     * Calls {@code then} once all changes so far are durable, or in the next task if the queue is
+     * transient or has ended.
+     */
     void whenDurable(Confirmation then) {
         if (durable && !ended) {
             waiting = with(waiting, then);
@@ -111,7 +115,7 @@ final class QueueNotes {
     private void write() {
         scheduled = false;
         if (ended || untold || dirty.isEmpty() && waiting.isEmpty()) {
-            return; // all is told, or will be
+            return; // Nothing to write, or a pending snapshot covers it.
         }
         ByteBuf standing = QueueEvents.standing(dirty);
         clean();
@@ -123,7 +127,10 @@ final class QueueNotes {
         dirty = List.of();
     }
 
-    /** Notes an event that tells of all partitions that changed. */
+    /**
+     * Appends an event that includes the state of the partitions that it changes, and calls {@code
+     * then} once it is durable.
+     */
     void note(ByteBuf event, Confirmation then) {
         if (durable && !ended) {
             waiting = with(waiting, then);
@@ -163,11 +170,14 @@ final class QueueNotes {
     private void fail(Refusal refusal) {
         untold = true;
         sound = Long.MAX_VALUE;
-        LOG.warn("Queue {} notes its state again: {}", key, refusal);
+        LOG.warn(
+                "Cannot store a change of queue {}; retrying with a snapshot of its state: {}",
+                key,
+                refusal);
         queue.lane().later(this::again, RETRY_NANOS);
     }
 
-    /** All is told again: the log may lack some of it, or has too many changes. */
+    /** Writes a snapshot, because the log may lack some changes or has accumulated too many. */
     void again() {
         if (durable && !ended) {
             untold = false;
@@ -177,7 +187,10 @@ final class QueueNotes {
         }
     }
 
-    /** The queue is deleted, and its name free; {@code then} is told once that is durable. */
+    /**
+     * Deletes the queue's state, frees its name and calls {@code then} once the deletion is
+     * durable.
+     */
     void delete(Confirmation then) {
         boolean kept = durable && !ended;
         end();
@@ -192,18 +205,18 @@ final class QueueNotes {
         }
     }
 
-    /** Nothing more is noted. */
+    /** Stops writing changes. */
     void end() {
         ended = true;
         clean();
     }
 
-    /** Whether something is still to become durable. */
+    /** Returns true if some changes are not durable yet. */
     boolean underWay() {
         return durable && !ended && (untold || underWay > 0 || !dirty.isEmpty());
     }
 
-    /** Whether the process' end takes the queue with it. */
+    /** Returns true if the queue survives a restart. */
     boolean durable() {
         return durable;
     }

@@ -29,14 +29,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One queue on its lane: the feeds of its {@link QueueFilters} tell what belongs to it, a {@link
- * Backlog} per partition what of that waits, and its {@link Dispatcher} who gets it. Used on the
- * lane.
+ * The core of one queue. The feeds of its {@link QueueFilters} supply the messages, one {@link
+ * Backlog} per partition tracks those that remain, and its {@link Dispatcher} assigns them to
+ * consumers. Confined to the queue's executor ({@link QueueLane}).
  */
 final class QueueReader implements CatchUpReader.Taker {
     private final QueueLane lane;
 
-    /** Null: it reads wherever its filters match. */
+    /** The topic of a topic queue, or null if the queue reads wherever its filters match. */
     private final @Nullable QueueSource source;
 
     private final QueueNotes notes;
@@ -49,14 +49,14 @@ final class QueueReader implements CatchUpReader.Taker {
     private volatile @Nullable QueueStatistics statistics;
     private @Nullable Dispatcher dispatcher;
 
-    /** For those who see to dead messages. */
+    /** The dispatcher for dead-letter consumers. */
     private @Nullable Dispatcher deadDesk;
 
     private volatile QueueSpec spec;
     private @Nullable Intake intake;
     private boolean ended;
 
-    /** Of a queue over a topic: below which offsets nothing is its, by partition. */
+    /** The start offsets of a topic queue, by partition index. */
     private Map<Integer, Long> starts = Map.of();
 
     private volatile long uncommittedFrom = StoredQueue.COMMITTED_ONLY;
@@ -78,7 +78,7 @@ final class QueueReader implements CatchUpReader.Taker {
         return notes;
     }
 
-    /** How far it has looked where it is idle, with others. */
+    /** Returns the shared checkpoint of this queue's positions in idle partitions. */
     IdleMark idleMark() {
         return idleMark;
     }
@@ -100,7 +100,7 @@ final class QueueReader implements CatchUpReader.Taker {
         return known;
     }
 
-    /** Whether a publisher may add a message. Any thread. */
+    /** Returns true if the queue accepts new messages. Thread-safe. */
     boolean accepts() {
         QueueLimits known = limits;
         return (known == null ? new QueueLimits(options(), counters()) : known).accepts();
@@ -125,7 +125,7 @@ final class QueueReader implements CatchUpReader.Taker {
         return known;
     }
 
-    /** How many consumers get messages without asking for each. */
+    /** Returns the number of push consumers. */
     int consumers() {
         return dispatcher == null ? 0 : dispatcher.consumers().count();
     }
@@ -145,7 +145,7 @@ final class QueueReader implements CatchUpReader.Taker {
         return known;
     }
 
-    /** As it was declared, with the options of now. Any thread. */
+    /** Returns the queue's declaration with its current options. Thread-safe. */
     QueueSpec spec() {
         return spec;
     }
@@ -158,7 +158,7 @@ final class QueueReader implements CatchUpReader.Taker {
         return ended;
     }
 
-    /** Wall time of the run under way. */
+    /** Returns the wall-clock time of the current dispatch run. */
     long nowMillis() {
         return lane.delivery().nowMillis();
     }
@@ -176,7 +176,7 @@ final class QueueReader implements CatchUpReader.Taker {
         return "queue '" + spec.name() + "'";
     }
 
-    // As the feeds see it.
+    // Properties that the feeds query.
 
     @Override
     public boolean readsInOrder(Feed feed) {
@@ -193,19 +193,19 @@ final class QueueReader implements CatchUpReader.Taker {
         return true;
     }
 
-    // Beginning.
+    // Creation and recovery.
 
-    /** It is new; {@code then} is told once it outlives the process, if it is to. */
+    /** Starts a new queue and calls {@code then} once it is ready and, if durable, stored. */
     void begin(Collection<AddressFilter> first, QueueNotes.Confirmation then) {
         join();
         filters.begin(first, () -> notes.begin(then));
     }
 
     /**
-     * The same for a queue over a topic.
+     * Starts a new topic queue and calls {@code then} once it is ready and, if durable, stored.
      *
-     * @param everything matches every address of the topic
-     * @param wanted the first offset of each partition, by index
+     * @param everything a filter that matches every address of the topic
+     * @param wanted the start offset of each partition, by index
      */
     void begin(AddressFilter everything, Map<Integer, Long> wanted, QueueNotes.Confirmation then) {
         join();
@@ -247,18 +247,21 @@ final class QueueReader implements CatchUpReader.Taker {
         return uncommittedFrom != StoredQueue.COMMITTED_ONLY;
     }
 
-    /** The offset is stored only with the whole {@link #state}. */
+    /** Sets {@link #uncommittedFrom()}, which is stored only with a {@link #state} snapshot. */
     void readUncommittedFrom(long offset) {
         uncommittedFrom = offset;
         lane.delivery().readUncommitted(this, readsUncommitted());
     }
 
-    /** Nothing below is its, though a transaction may commit it later. */
+    /**
+     * Returns a partition's start offset. Earlier records do not belong to the queue, even if their
+     * transaction commits later.
+     */
     long start(PartitionKey partition) {
         return starts.getOrDefault(partition.index(), 0L);
     }
 
-    /** Only the whole {@link #state} tells it. */
+    /** Sets a partition's start offset, which is stored only with a {@link #state} snapshot. */
     void startAt(PartitionKey partition, long offset) {
         starts = starts.isEmpty() ? new HashMap<>(2) : starts;
         starts.put(partition.index(), offset);
@@ -269,7 +272,7 @@ final class QueueReader implements CatchUpReader.Taker {
         return source != null;
     }
 
-    /** Whether a partition's messages may be its. */
+    /** Returns true if messages of the given partition can belong to this queue. */
     boolean reads(PartitionKey partition) {
         return source == null
                 || source.topic().equals(partition.topic()) && source.includes(partition.index());
@@ -280,7 +283,7 @@ final class QueueReader implements CatchUpReader.Taker {
         lane.holds().join(this);
     }
 
-    /** Goes on where an earlier process was. */
+    /** Resumes the queue from its stored state. */
     void resume(StoredQueue stored) {
         notes.resume();
         starts = stored.starts;
@@ -312,7 +315,7 @@ final class QueueReader implements CatchUpReader.Taker {
         }
     }
 
-    /** Has what waits in a partition handed out. */
+    /** Schedules a dispatch run if a partition has pending work. */
     private void goOn(Backlog backlog) {
         if (backlog.active().waits()) {
             dispatcher().waits(backlog.active());
@@ -327,7 +330,10 @@ final class QueueReader implements CatchUpReader.Taker {
         }
     }
 
-    /** A topic that it knows nothing of was made after its filters were added. */
+    /**
+     * Starts or resumes reading a feed. An unknown partition was created after the filters were
+     * added, so it is read from its start.
+     */
     private void takeUp(Feed feed) {
         if (!reads(feed.key())) {
             return;
@@ -355,12 +361,15 @@ final class QueueReader implements CatchUpReader.Taker {
         }
     }
 
-    /** How it stands in a partition. */
+    /** Returns a partition's backlog, creating it if necessary. */
     Backlog backlog(PartitionKey partition) {
         return backlogs.get(partition, new Place());
     }
 
-    /** The same where a new filter has it look from now on, unless another one did before. */
+    /**
+     * Returns a partition's backlog for a new filter. Reading starts at the feed's position unless
+     * the queue already follows that feed.
+     */
     Backlog beginHere(Feed feed) {
         Backlog backlog = backlog(feed.key());
         if (!feed.equals(backlog.progress().feed())) {
@@ -370,7 +379,7 @@ final class QueueReader implements CatchUpReader.Taker {
         return backlog;
     }
 
-    /** Those of topics that may hold what a filter matches. */
+    /** Returns the backlogs of the topics in which a filter may match. */
     List<Backlog> backlogs(AddressFilter filter) {
         List<Backlog> found = new ArrayList<>();
         for (Backlog each : backlogs.all()) {
@@ -382,22 +391,22 @@ final class QueueReader implements CatchUpReader.Taker {
         return found;
     }
 
-    // Against retention.
+    // Retention.
 
     /**
-     * Whether retention waits for it: not for those over a topic, nor for the broker's own, which
-     * are like sessions.
+     * Returns true if retention must wait for this queue. It does not wait for topic queues or for
+     * the broker's internal queues, which behave like sessions.
      */
     boolean retains() {
         return !ended && source == null && !spec.name().startsWith("$");
     }
 
-    /** How it stands in each partition that it knows of. */
+    /** Returns the queue's state in all known partitions. */
     Backlogs backlogs() {
         return backlogs;
     }
 
-    /** The same of one that only gets what lay elsewhere. */
+    /** Returns the backlog for a partition that only receives copied stragglers. */
     Backlog stragglers(PartitionKey partition) {
         lane.holds().need(partition);
         Place place = new Place();
@@ -405,7 +414,7 @@ final class QueueReader implements CatchUpReader.Taker {
         return backlogs.get(partition, place);
     }
 
-    // What is published.
+    // Incoming records.
 
     @Override
     public void offer(Feed feed, RecordView record, Target target, boolean early) {
@@ -431,7 +440,10 @@ final class QueueReader implements CatchUpReader.Taker {
         return Outcome.DONE;
     }
 
-    /** A log that has lost its end may commit once more what a consumer has already. */
+    /**
+     * Returns true if a record belongs to the queue and is not a duplicate. After a truncation, a
+     * log may commit a record again that a consumer already has.
+     */
     private boolean isNew(Backlog backlog, RecordView record) {
         long offset = record.offset();
         boolean again =
@@ -445,7 +457,7 @@ final class QueueReader implements CatchUpReader.Taker {
 
     @Override
     public void overtaken(long offsets) {
-        // what of these was the queue's, nobody knows
+        // Not counted: it is unknown which of these records belonged to the queue.
     }
 
     @Override
@@ -476,7 +488,7 @@ final class QueueReader implements CatchUpReader.Taker {
         }
     }
 
-    /** Drops the oldest messages while there are too many. */
+    /** Drops the oldest messages while the queue exceeds its length limit. */
     void trim() {
         while (limits().overflows()) {
             ActiveMessages oldest = dispatcher().oldest();
@@ -498,7 +510,7 @@ final class QueueReader implements CatchUpReader.Taker {
         return limits().full();
     }
 
-    // What is asked.
+    // Queries and administration.
 
     QueueStatistics statistics() {
         QueueStatistics known = statistics;
@@ -509,13 +521,13 @@ final class QueueReader implements CatchUpReader.Taker {
         return known;
     }
 
-    /** See {@link QueueStatistics#oldestMillis}. Any thread. */
+    /** See {@link QueueStatistics#oldestMillis}. Thread-safe. */
     long oldestMillis() {
         QueueStatistics known = statistics;
         return known == null ? -1 : known.oldestMillis();
     }
 
-    /** Runs {@code then} when all was looked at that is visible by now. */
+    /** Runs {@code then} when the queue has read all records that are visible now. */
     void upToDate(Runnable then) {
         ProgressBarrier look = new ProgressBarrier(this);
         for (Backlog each : backlogs.current()) {
@@ -557,15 +569,18 @@ final class QueueReader implements CatchUpReader.Taker {
         notes.note(QueueEvents.options(options), then);
     }
 
-    // What is noted.
+    // Persistence.
 
-    /** Everything that is to outlive the process. */
+    /** Encodes a snapshot of the queue's durable state. */
     ByteBuf state() {
         return QueueEvents.state(
                 spec, source, starts, uncommittedFrom, filters.grownTexts(), backlogs);
     }
 
-    /** Has a start look at less, and forgets topics that are gone. */
+    /**
+     * Performs periodic maintenance: stores read positions to shorten recovery, and removes the
+     * state of deleted topics.
+     */
     void tidy() {
         backlogs.tidy();
         backlogs.busy().removeIf(this::over);
@@ -581,7 +596,10 @@ final class QueueReader implements CatchUpReader.Taker {
         rest();
     }
 
-    /** Has noted where it is not idle any more, before an {@link IdleMark} says that it is. */
+    /**
+     * Stores the partitions that are no longer idle, before an {@link IdleMark} advances past their
+     * messages.
+     */
     void noteWoken() {
         for (Backlog each : backlogs.busy()) {
             if (each.wokeUp()) {
@@ -590,7 +608,7 @@ final class QueueReader implements CatchUpReader.Taker {
         }
     }
 
-    /** Lets go of what it takes to have messages and consumers, where there are none. */
+    /** Frees the structures for messages and consumers if the queue has none. */
     void rest() {
         if (filters.grown()) {
             backlogs.rest();
@@ -613,7 +631,7 @@ final class QueueReader implements CatchUpReader.Taker {
         return over;
     }
 
-    /** Nothing is read any more. */
+    /** Stops reading and closes all consumers with the given reason. */
     void end(Refusal reason) {
         if (ended) {
             return;

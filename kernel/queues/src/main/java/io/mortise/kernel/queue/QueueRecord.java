@@ -11,15 +11,18 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
- * What the log of queues has in memory of one: everything until the queue lives, then the numbers
- * of its changes alone; or an {@link IdleMark}. Guarded by its shard's lock.
+ * The state log's in-memory entry for one queue or one {@link IdleMark}. It holds a queue's full
+ * state until the queue is resumed, and afterwards only its change numbers. Guarded by its shard's
+ * lock.
  */
 final class QueueRecord extends FoldedState {
     private final Map<PartitionKey, Long> mark;
     private @Nullable StoredQueue stored;
 
     /**
-     * @param stored null if the queue lives
+     * Creates the entry of a queue.
+     *
+     * @param stored the recovered state, or null if the queue is running
      */
     QueueRecord(long number, int slots, @Nullable StoredQueue stored) {
         this(number, slots, Map.of());
@@ -27,6 +30,8 @@ final class QueueRecord extends FoldedState {
     }
 
     /**
+     * Creates the entry of an idle checkpoint.
+     *
      * @param mark see {@link #mark}
      */
     QueueRecord(long number, int slots, Map<PartitionKey, Long> mark) {
@@ -35,17 +40,17 @@ final class QueueRecord extends FoldedState {
         this.mark = mark;
     }
 
-    /** How far idle queues have looked, if it is of these. */
+    /** Returns the read positions of an idle checkpoint, or an empty map for a queue's entry. */
     Map<PartitionKey, Long> mark() {
         return mark;
     }
 
-    /** Null if the queue lives. */
+    /** Returns the recovered state, or null if the queue is running. */
     @Nullable StoredQueue stored() {
         return stored;
     }
 
-    /** Lets go of it: the queue lives from now on. */
+    /** Removes and returns the recovered state, which the running queue then owns. */
     @Nullable StoredQueue take() {
         StoredQueue taken = stored;
         stored = null;

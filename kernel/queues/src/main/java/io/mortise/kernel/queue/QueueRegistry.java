@@ -40,19 +40,19 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * The queues of this node. {@link #start} finds what an earlier run kept; until then, and after
- * {@link #close}, declaring is refused. Any thread.
+ * The queues of this node. {@link #start} recovers the stored queues; declarations are refused
+ * before that and after {@link #close}. Thread-safe.
  */
 public final class QueueRegistry implements Queues, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QueueRegistry.class);
 
-    /** Names that begin so are the broker's own. */
+    /** The name prefix that is reserved for the broker's internal queues. */
     private static final String OWN = "$";
 
-    /** Queues of a tenant are spread over so many lanes. */
+    /** The number of executors over which a tenant's queues are spread. */
     private static final int LANES = 4;
 
-    /** The partitions of all queues that are resumed together. */
+    /** The approximate total number of partitions in one batch of resumed queues. */
     private static final int RESUMED_PLACES = 8_192;
 
     private static final long TIDY_NANOS = 10_000_000_000L;
@@ -70,7 +70,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     private volatile boolean open;
     private @Nullable Registration tidying;
 
-    /** Nothing is there before {@link #start}. */
+    /** Creates a registry that is empty until {@link #start} is called. */
     public QueueRegistry(DeliveryServices services, Metrics metrics) {
         this.services = services;
         this.topicQueues = new SourcedQueues(this, services.topics());
@@ -78,14 +78,14 @@ public final class QueueRegistry implements Queues, AutoCloseable {
         this.log = new StateLog<>("__mortise_queues", events, services, new StateCounters(metrics));
     }
 
-    /** Replays what was kept; the stage completes when queues may be declared. */
+    /** Recovers the stored queues. The stage completes when queues may be declared. */
     public CompletionStage<Void> start() {
         return start(CompletableFuture.completedFuture(List.of()));
     }
 
     /**
-     * The same, without messages that were acknowledged by transactions of an earlier run. The
-     * stage completes when that is durable, too.
+     * Recovers the stored queues and applies the acknowledgements of transactions that committed
+     * before the restart. The stage completes when those are durable too.
      */
     public CompletionStage<Void> start(CompletionStage<List<QueuedMessage>> acknowledged) {
         return log.open()
@@ -120,7 +120,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
                         });
     }
 
-    /** Completes when every queue that was kept knows all of itself. */
+    /** Returns a stage that completes when every stored queue has been resumed. */
     private CompletionStage<Void> resumed() {
         return CompletableFuture.allOf(
                 lanes.values().stream()
@@ -128,7 +128,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
                         .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Has queues note all of themselves. */
+    /** Writes a snapshot of each given queue and completes when all are durable. */
     private CompletionStage<Void> noted(Collection<String> keys) {
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (NamedQueue queue : keys.stream().map(queues::get).filter(Objects::nonNull).toList()) {
@@ -176,7 +176,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
 
     private void noteAgain(String key) {
         NamedQueue queue = queues.get(key);
-        if (queue != null) { // otherwise it is deleted
+        if (queue != null) { // Otherwise the queue was deleted.
             queue.noteAgain();
         }
     }
@@ -228,13 +228,15 @@ public final class QueueRegistry implements Queues, AutoCloseable {
             RepliedStage<Declared> reply = new RepliedStage<>(executor);
             reply.refuse(
                     Reason.INVALID_REQUEST,
-                    "queue '" + spec.name() + "': names that begin with $ are the broker's own");
+                    "queue '"
+                            + spec.name()
+                            + "': names that begin with $ are reserved for the broker");
             return reply.stage();
         }
         return declareAny(spec, filters, executor);
     }
 
-    /** The same for the broker itself. */
+    /** Declares a queue, also allowing the names that are reserved for the broker. */
     public CompletionStage<Declared> declareAny(
             QueueSpec spec, Collection<AddressFilter> filters, Executor executor) {
         return declare(
@@ -242,10 +244,10 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     }
 
     /**
-     * Finds a queue or makes it.
+     * Returns an existing queue or creates it.
      *
-     * @param name by which it is found
-     * @param begin starts one that is new
+     * @param name the name under which the queue is registered
+     * @param begin starts the queue if it is new
      */
     CompletionStage<Declared> declare(
             String name,
@@ -255,7 +257,9 @@ public final class QueueRegistry implements Queues, AutoCloseable {
             Executor executor) {
         RepliedStage<Declared> reply = new RepliedStage<>(executor);
         if (!open) {
-            reply.refuse(Reason.NOT_READY, "queues are not open yet, or no more");
+            reply.refuse(
+                    Reason.NOT_READY,
+                    "queues are unavailable because the broker is starting or stopping");
             return reply.stage();
         }
         if (!ledHere(spec.tenant(), name)) {
@@ -279,7 +283,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     }
 
     /**
-     * Finds out what the queues need of some partitions.
+     * Collects the offsets that the queues need in the given partitions.
      *
      * @return true if {@code needs} is complete; false while queues are being recovered or closed
      */
@@ -294,7 +298,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
         return done.handle((_, failure) -> failure == null && open);
     }
 
-    /** Whether queues may be declared. */
+    /** Returns true if queues may be declared. */
     boolean open() {
         return open;
     }
@@ -323,12 +327,15 @@ public final class QueueRegistry implements Queues, AutoCloseable {
                 .toList();
     }
 
-    /** All queues of all tenants, the broker's own among them. */
+    /** Returns the queues of all tenants, including the broker's internal queues. */
     public List<NamedQueue> every() {
         return new ArrayList<>(queues.values());
     }
 
-    /** Every consumer hears that the broker stops. Waits a little until all is noted. */
+    /**
+     * Closes all queues and notifies their consumers of the shutdown. Waits a limited time for
+     * pending changes to be written.
+     */
     @Override
     public void close() throws InterruptedException {
         open = false;
@@ -337,11 +344,14 @@ public final class QueueRegistry implements Queues, AutoCloseable {
         }
         List<NamedQueue> left = every();
         CountDownLatch closing = new CountDownLatch(left.size());
-        Refusal reason = new Refusal(Reason.SHUTTING_DOWN, "the broker stops");
+        Refusal reason = new Refusal(Reason.SHUTTING_DOWN, "the broker is shutting down");
         left.forEach(it -> it.close(reason, closing::countDown));
         boolean closed = closing.await(CLOSE_SECONDS, TimeUnit.SECONDS);
         if (!closed) {
-            LOG.warn("Some queues did not end within {} s", CLOSE_SECONDS);
+            LOG.warn(
+                    "Some queues did not close within {} s; their latest acknowledgements may not"
+                            + " be stored, so those messages may be redelivered",
+                    CLOSE_SECONDS);
         }
         log.close();
         counters.close();

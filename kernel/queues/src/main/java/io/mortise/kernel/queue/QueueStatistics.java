@@ -8,11 +8,12 @@ import io.mortise.spi.queue.QueueCounts;
 import java.util.function.Consumer;
 
 /**
- * Counts one queue. Since when its first message waits is known as soon as somebody may take it;
- * before, it has to be read. Used on the lane but for {@link #oldestMillis}.
+ * Computes the statistics of one queue. The age of the oldest ready message is not always known and
+ * may have to be read from the log. Confined to the queue's executor ({@link QueueLane}). Only
+ * {@link #oldestMillis} may be called from other threads.
  */
 final class QueueStatistics {
-    /** A log that cannot be read must not hold up whoever counts. */
+    /** The maximum number of attempts, so that an unreadable log does not block the caller. */
     private static final int MAX_LOOKS = 100;
 
     private static final long LOOK_NANOS = 1_000_000;
@@ -25,12 +26,12 @@ final class QueueStatistics {
         this.queue = queue;
     }
 
-    /** Whether somebody wants to know since when the first messages wait. */
+    /** Returns true if the age of the oldest ready messages has been requested. */
     boolean asks() {
         return asks;
     }
 
-    /** What is known now. */
+    /** Returns the counts that are known without reading the log. */
     QueueCounts counts() {
         long oldest = Long.MAX_VALUE;
         for (Backlog each : queue.backlogs().busy()) {
@@ -40,7 +41,9 @@ final class QueueStatistics {
                 .counts(oldest == Long.MAX_VALUE ? -1 : oldest, queue.consumers(), queue.intake());
     }
 
-    /** Tells {@code then} all, once everything was looked at that is visible by now. */
+    /**
+     * Passes the counts to {@code then} once the queue has read all records that are visible now.
+     */
     void take(Consumer<QueueCounts> then) {
         queue.upToDate(() -> take(then, MAX_LOOKS));
     }
@@ -60,7 +63,7 @@ final class QueueStatistics {
         return counts.ready() > 0 && counts.oldestMillis() < 0 && !queue.ended();
     }
 
-    /** Has {@link #oldestMillis} tell the truth, now or at the next look. */
+    /** Refreshes {@link #oldestMillis}, or requests the read that the next refresh needs. */
     void look() {
         QueueCounts counts = counts();
         oldestMillis = counts.oldestMillis();
@@ -70,7 +73,10 @@ final class QueueStatistics {
         }
     }
 
-    /** Since when its oldest message waits, as of the last {@link #look}; -1: none. Any thread. */
+    /**
+     * Returns the time since which the oldest message has been ready, as of the last {@link #look},
+     * or -1 if there is none or it is unknown. Thread-safe.
+     */
     long oldestMillis() {
         return oldestMillis;
     }

@@ -5,8 +5,8 @@ package io.mortise.kernel.queue;
 import io.mortise.kernel.delivery.PartitionKey;
 
 /**
- * A message of a queue, as a later process finds it again.
+ * Identifies a message of a queue across restarts.
  *
- * @param queue its key in the log of queues
+ * @param queue the queue's key in the state log
  */
 public record QueuedMessage(String queue, PartitionKey partition, long offset) {}

@@ -14,8 +14,9 @@ import io.mortise.spi.broker.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of one source and priority that wait, in their order. They are read from the log when
- * somebody may take them, or to see how old the first one is. Used on the lane.
+ * The ready messages of one source and priority, in delivery order. They are read from the log when
+ * a consumer has capacity, or to find the age of the first one. Confined to the queue's executor
+ * ({@link QueueLane}).
  */
 final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picker, Timed {
     private final MessageSource source;
@@ -26,14 +27,14 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
     /** Null unless the messages are stragglers, whose offsets are not in order. */
     private @Nullable StragglerOrder stragglers;
 
-    /** No message that waits has an offset above. */
+    /** An upper bound for the offsets of the ready messages. */
     private long last;
 
-    // Of the first, as far as it was seen.
+    // The offset and start time of the first message, as last seen.
     private long seen = -1;
     private long seenMillis;
 
-    /** When the first may have waited for too long, where there is a limit. */
+    /** The timer for the first message's expiry, if the queue has a time to live. */
     private int timer = TimerWheel.NONE;
 
     private long timerMillis;
@@ -52,7 +53,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
         return waiting.isEmpty();
     }
 
-    /** The first that waits, or -1. */
+    /** Returns the offset of the first ready message, or -1. */
     long first() {
         return stragglers == null ? waiting.next(0) : stragglers.next(0);
     }
@@ -67,7 +68,8 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
     /**
      * Adds a message.
      *
-     * @param startMillis since when it waits; -1: it has to be read to know
+     * @param startMillis the time since which the message has been waiting, or -1 if it must be
+     *     read from the log
      */
     void add(long offset, long startMillis) {
         boolean behind = !waiting.isEmpty() && offset > last;
@@ -90,7 +92,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
         }
     }
 
-    /** Removes a message, if it is here. */
+    /** Removes a message and returns true if it was present. */
     boolean remove(long offset) {
         boolean removed = waiting.remove(offset);
         if (removed) {
@@ -102,7 +104,10 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
         return removed;
     }
 
-    /** Removes what lies from {@code from} to below {@code to}; how many there were. */
+    /**
+     * Removes the messages from {@code from} (inclusive) to {@code to} (exclusive) and returns
+     * their number.
+     */
     long remove(long from, long to) {
         long removed = 0;
         if (source.plain()) {
@@ -122,14 +127,14 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
         return removed;
     }
 
-    // The first one.
+    // The first message.
 
-    /** Since when the first waits; -1 if that has to be looked up. */
+    /** Returns the time since which the first message has been waiting, or -1 if it is unknown. */
     long oldestMillis() {
         return !waiting.isEmpty() && first() == seen ? seenMillis : -1;
     }
 
-    /** The first was read, and goes on waiting. */
+    /** Records the key and start time of the first message, which was read but stays ready. */
     void see(RecordView record) {
         nextIs(record);
         see(record.offset(), record.startMillis());
@@ -146,7 +151,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
         }
     }
 
-    /** Whether the first has to be looked at: it may have waited for too long, or who knows. */
+    /** Returns true if the first message must be read, to check its expiry or to report its age. */
     boolean lookDue() {
         boolean late = timer == TimerWheel.NONE && source.ttlMillis() >= 0;
         return (late || source.queue().statistics().asks() && oldestMillis() < 0)
@@ -161,7 +166,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
                 && !isUnavailable();
     }
 
-    /** The first is to be looked at again. */
+    /** Cancels the expiry timer, so that the first message is checked again. */
     void disarm() {
         if (timer != TimerWheel.NONE) {
             source.queue().lane().times().remove(timer);
@@ -214,11 +219,10 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
     }
 
     /**
-     * Reads what waits, and hands it out.
+     * Reads ready messages and delivers them.
      *
-     * @param handsOut whether somebody may take it; otherwise only what has waited for too long
-     *     goes
-     * @return whether another step is worth making at once
+     * @param handsOut true if messages may be delivered; otherwise only expired ones are removed
+     * @return true if another step should follow immediately
      */
     boolean step(boolean handsOut) {
         hands = handsOut;
@@ -229,7 +233,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
             QueueLane lane = source.queue().lane();
             Partition partition = lane.partition(source.key());
             if (partition == null) {
-                lane.delivery().later(this::goOn); // it is not led yet
+                lane.delivery().later(this::goOn); // The partition has no leader yet.
                 return false;
             }
             picking = new PickingReader(lane.delivery(), partition, this);
@@ -267,7 +271,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
             goOn(); // An earlier message came back during the read.
             return false;
         }
-        // There may be room since a read began, and nobody says so again.
+        // A consumer may have gained capacity during the read; no further notification follows.
         boolean now =
                 (hands || dispatcher.isTrimming() || dispatcher.handsOut(source))
                         && dispatcher.isNext(this, record);

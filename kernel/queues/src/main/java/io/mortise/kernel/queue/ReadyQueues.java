@@ -11,22 +11,24 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * The messages of one source that wait, by priority: one line unless there are priorities. Used on
- * the lane.
+ * The ready messages of one source, with one {@link ReadyQueue} per priority. Confined to the
+ * queue's executor ({@link QueueLane}).
  */
 final class ReadyQueues {
     private final MessageSource source;
     private ReadyQueue[] lines;
 
     /**
-     * @param waiting those without priority
+     * Creates the ready queues of a source.
+     *
+     * @param waiting the ready messages of priority 0
      */
     ReadyQueues(MessageSource source, Offsets waiting) {
         this.source = source;
         this.lines = new ReadyQueue[] {new ReadyQueue(source, waiting)};
     }
 
-    /** The line of a priority. */
+    /** Returns the ready queue of a priority, creating it if necessary. */
     ReadyQueue of(int priority) {
         int before = lines.length;
         if (priority >= before) {
@@ -38,12 +40,14 @@ final class ReadyQueues {
         return lines[priority];
     }
 
-    /** The first at or past {@code from}, or -1. */
+    /** Returns the first ready offset at or after {@code from}, or -1. */
     long next(long from) {
         return next(from, any -> true);
     }
 
-    /** The first at or past {@code from} that passes, or -1. */
+    /**
+     * Returns the first ready offset at or after {@code from} that matches the predicate, or -1.
+     */
     long next(long from, LongPredicate passes) {
         long first = -1;
         for (ReadyQueue each : lines) {
@@ -53,7 +57,7 @@ final class ReadyQueues {
         return first;
     }
 
-    /** How many messages wait. */
+    /** Returns the number of ready messages. */
     long size() {
         long size = 0;
         for (ReadyQueue each : lines) {
@@ -62,7 +66,7 @@ final class ReadyQueues {
         return size;
     }
 
-    /** The highest priority of what waits. */
+    /** Returns the highest priority among the ready messages. */
     int top() {
         int top = lines.length - 1;
         while (top > 0 && lines[top].isEmpty()) {
@@ -82,7 +86,7 @@ final class ReadyQueues {
         return more;
     }
 
-    /** Adds the lines of a priority and above that are not empty. */
+    /** Adds the non-empty ready queues of {@code minPriority} and above to {@code into}. */
     void collect(int minPriority, List<ReadyQueue> into) {
         for (int i = minPriority; i < lines.length; i++) {
             if (!lines[i].isEmpty()) {
@@ -91,7 +95,7 @@ final class ReadyQueues {
         }
     }
 
-    /** The line whose first message came first; null if nothing waits. */
+    /** Returns the ready queue with the oldest first message, or null if all are empty. */
     @Nullable ReadyQueue oldest(MessageAttributes messageAttributes) {
         ReadyQueue oldest = null;
         for (ReadyQueue each : lines) {
@@ -107,9 +111,10 @@ final class ReadyQueues {
     }
 
     /**
-     * Since when the first message waits.
+     * Returns the time since which the oldest message has been waiting.
      *
-     * @return {@link Long#MAX_VALUE} if none does, -1 if it has to be looked up
+     * @return {@link Long#MAX_VALUE} if no message is ready, or -1 if the time must be read from
+     *     the log
      */
     long oldestMillis() {
         long oldest = Long.MAX_VALUE;
@@ -121,7 +126,10 @@ final class ReadyQueues {
         return oldest;
     }
 
-    /** Removes what lies from {@code from} to below {@code to}; how many there were. */
+    /**
+     * Removes the messages from {@code from} (inclusive) to {@code to} (exclusive) and returns
+     * their number.
+     */
     long remove(long from, long to) {
         long removed = 0;
         for (ReadyQueue each : lines) {
@@ -130,14 +138,14 @@ final class ReadyQueues {
         return removed;
     }
 
-    /** How long messages may wait has changed. */
+    /** Cancels the expiry timers, for example because the time to live has changed. */
     void disarm() {
         for (ReadyQueue each : lines) {
             each.disarm();
         }
     }
 
-    /** Messages above a priority have that one now. */
+    /** Lowers the priority of all messages above {@code highest} to that value. */
     void lower(int highest) {
         for (int i = lines.length - 1; i > highest; i--) {
             Offsets above = lines[i].waiting();
@@ -148,7 +156,7 @@ final class ReadyQueues {
         }
     }
 
-    /** Shows the sets of what waits. */
+    /** Visits the set of ready offsets of each priority. */
     void each(Consumer<Offsets> visitor) {
         for (ReadyQueue each : lines) {
             visitor.accept(each.waiting());

@@ -28,7 +28,10 @@ final class RecoveryIndexing {
     /** Fewer readers, one for each queue and partition, are not worth delaying the start. */
     private static final int MANY_READERS = 500;
 
-    /** For opening the topics, and again for indexing. Queues read what is not indexed by then. */
+    /**
+     * The timeout for opening the topics, and again for indexing. Queues read the records that are
+     * not indexed by then.
+     */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final DeliveryServices services;

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** A stage that completes on the executor that was asked for. Any thread. */
+/** A completion stage that completes on the caller's chosen executor. Thread-safe. */
 final class RepliedStage<T> {
     private final CompletableFuture<T> stage = new CompletableFuture<>();
     private final Executor executor;
@@ -52,7 +52,7 @@ final class RepliedStage<T> {
         try {
             executor.execute(task);
         } catch (RejectedExecutionException ended) {
-            stage.cancel(false); // nobody is there to hear it
+            stage.cancel(false); // The caller's executor has terminated.
         }
     }
 }

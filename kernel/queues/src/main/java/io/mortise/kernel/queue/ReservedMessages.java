@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Messages that a transaction has taken from one consumer, to acknowledge them if it commits. Until
- * it ends they neither go back to their queue nor move to another log. Any thread; stages complete
- * on the queue's lane and never fail.
+ * Messages that a transaction has taken over from one consumer, to acknowledge them if it commits.
+ * Until it ends, they are neither requeued nor copied to another log. May be used from any thread;
+ * stages complete on the queue's executor and never fail.
  */
 public final class ReservedMessages {
     private final QueueReader queue;
@@ -25,9 +25,9 @@ public final class ReservedMessages {
     }
 
     /**
-     * Takes messages, behind all that the consumer has asked for so far.
+     * Reserves the messages with the given tags, after the consumer's earlier commands.
      *
-     * @return completes once a later process would know them
+     * @return a future that completes once the queue's state for these messages is durable
      */
     public static CompletableFuture<ReservedMessages> of(
             QueueConsumer consumer, Collection<Long> tags) {
@@ -45,20 +45,21 @@ public final class ReservedMessages {
         complete = false;
     }
 
-    /** False if the consumer did not have one of them any more. */
+    /** Returns false if the consumer no longer had one of the requested messages. */
     public boolean complete() {
         return complete;
     }
 
-    /** Which they are. */
+    /** Returns the reserved messages. */
     public List<QueuedMessage> messages() {
         return messages;
     }
 
     /**
-     * Acknowledges them, or gives them back.
+     * Acknowledges or requeues the reserved messages.
      *
-     * @return completes once that is durable, with false if the queue has ended without noting it
+     * @return a future that completes with true once the change is durable, or with false if the
+     *     queue ended without storing it
      */
     public CompletableFuture<Boolean> end(boolean acknowledge) {
         var noted = new CompletableFuture<Boolean>();

@@ -5,14 +5,14 @@ package io.mortise.kernel.queue;
 
 import io.mortise.spi.queue.QueueOptions.RetryDelay;
 
-/** Why a consumer has a message no more that it did not settle. */
+/** The reason why an unsettled message returns from a consumer to its queue. */
 enum ReturnReason {
-    /** It was on its way: that does not count. */
+    /** The consumer never received the message, so the return is not counted. */
     UNSEEN,
     RELEASED,
     FAILED;
 
-    /** For how long the message waits now that it came back so often. */
+    /** Returns the redelivery delay in milliseconds for a message with the given return count. */
     long delayMillis(RetryDelay delay, int returns) {
         boolean waits = this == RELEASED && delay.released() || this == FAILED && delay.failed();
         return waits ? Math.min(delay.millis() * returns, delay.mostMillis()) : 0;

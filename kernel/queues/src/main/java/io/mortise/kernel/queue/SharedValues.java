@@ -6,7 +6,7 @@ package io.mortise.kernel.queue;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Values that very many queues have in common: one for all that are equal. Any thread. */
+/** Interns values that many queues have in common. Thread-safe. */
 final class SharedValues<T> {
     private final Map<T, T> known = new ConcurrentHashMap<>();
 

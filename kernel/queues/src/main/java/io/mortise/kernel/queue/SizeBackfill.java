@@ -8,8 +8,8 @@ import io.mortise.kernel.delivery.RecordView;
 import io.mortise.spi.broker.Partition;
 
 /**
- * Reads once how large the messages of a partition are that came before there was a limit for
- * bytes. Used on the lane.
+ * Reads the sizes of a partition's messages that arrived before the queue had a byte limit.
+ * Confined to the queue's executor ({@link QueueLane}).
  */
 final class SizeBackfill implements PickingReader.Picker, Runnable {
     private final ActiveMessages active;
@@ -21,7 +21,7 @@ final class SizeBackfill implements PickingReader.Picker, Runnable {
         this.reader = new PickingReader(active.queue().lane().delivery(), partition, this);
     }
 
-    /** Finds out what nobody asked for when it came. */
+    /** Starts reading the missing sizes of a backlog's messages. */
     static void begin(Backlog backlog) {
         Partition partition = backlog.queue().lane().partition(backlog.key());
         if (partition != null) {
@@ -29,7 +29,7 @@ final class SizeBackfill implements PickingReader.Picker, Runnable {
         }
     }
 
-    /** Makes a step, and others later. */
+    /** Performs one step and schedules the next if work remains. */
     @Override
     public void run() {
         QueueReader queue = active.queue();
@@ -74,6 +74,6 @@ final class SizeBackfill implements PickingReader.Picker, Runnable {
 
     @Override
     public void gone(long from, long to) {
-        next = Math.max(next, to); // whoever hands it out finds that, too
+        next = Math.max(next, to); // The dispatcher detects the missing records too.
     }
 }

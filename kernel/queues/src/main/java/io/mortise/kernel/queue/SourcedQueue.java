@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** A queue over a topic or one partition, as others see it. Any thread. */
+/** The thread-safe handle of a queue over a topic or over one of its partitions. */
 final class SourcedQueue extends NamedQueue implements TopicQueue {
     private final QueueSource source;
 
@@ -30,7 +30,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
         this.source = source;
     }
 
-    /** It is new, and begins at these offsets, by partition. */
+    /** Starts a new queue at the given offsets, by partition index. */
     void begin(Topic topic, Map<Integer, Long> starts, QueueNotes.Confirmation then) {
         var everything =
                 new AddressFilter(
@@ -43,7 +43,10 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
         return source;
     }
 
-    /** Also goes when its topic has gone, and forgets what retention took. */
+    /**
+     * Also deletes the queue if its topic was deleted, and drops the messages that retention
+     * removed.
+     */
     @Override
     void tidy() {
         QueueLane lane = reader().lane();
@@ -98,7 +101,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
             }
         }
         unread = Math.min(unread, end);
-        long open = log.lastStableOffset(); // a transaction there is still to come
+        long open = log.lastStableOffset(); // An open transaction may still commit here.
         if (open >= reader().uncommittedFrom()) {
             open = end;
         }
@@ -125,7 +128,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
                     }
                     reply.refuse(
                             Reason.NOT_READY,
-                            "queue '" + spec().name() + "' reads no partition " + partition);
+                            "queue '" + spec().name() + "' does not read partition " + partition);
                 });
     }
 
@@ -142,7 +145,10 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
                     if (source.partition() < 0) {
                         reply.refuse(
                                 Reason.UNSUPPORTED,
-                                "queue '" + spec().name() + "' reads more than one partition");
+                                "queue '"
+                                        + spec().name()
+                                        + "' reads more than one partition, so it cannot read"
+                                        + " uncommitted records");
                         return;
                     }
                     if (enabled != readsUncommitted()) {
@@ -227,7 +233,9 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
         RepliedStage<Void> reply = new RepliedStage<>(executor);
         reply.refuse(
                 Reason.UNSUPPORTED,
-                "queue '" + spec().name() + "' has all messages of its topic, and no filters");
+                "queue '"
+                        + spec().name()
+                        + "' receives all messages of its topic and does not support filters");
         return reply.stage();
     }
 }

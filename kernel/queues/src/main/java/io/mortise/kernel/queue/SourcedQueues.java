@@ -20,9 +20,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.IntToLongFunction;
 
-/** The queues over topics among those of a {@link QueueRegistry}. Any thread. */
+/** The topic queues of a {@link QueueRegistry}. Thread-safe. */
 final class SourcedQueues implements TopicQueues {
-    /** What the registry knows them by begins so. */
+    /** The prefix of the names under which topic queues are registered. */
     private static final String PREFIX = "$topic/";
 
     private final QueueRegistry registry;
@@ -54,7 +54,7 @@ final class SourcedQueues implements TopicQueues {
                 continue;
             }
             if (topic.partition(index) == null) {
-                String why = "partition " + topic.name() + "-" + index + " is not led here";
+                String why = "partition " + topic.name() + "-" + index + " is not led by this node";
                 return refused(spec, Reason.NOT_READY, why, executor);
             }
             starts.put(index, start.applyAsLong(index));

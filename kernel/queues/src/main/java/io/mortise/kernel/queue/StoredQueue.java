@@ -17,7 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What is kept of a durable queue, for the next process. Not thread-safe. */
+/** The stored state of a durable queue, as read during recovery. Not thread-safe. */
 final class StoredQueue {
     /** {@link Place#looked} in a partition that had no leader when a filter was added. */
     static final long UNSETTLED = -1;
@@ -25,53 +25,55 @@ final class StoredQueue {
     /** The value of {@link #uncommittedFrom} for a queue that reads committed records only. */
     static final long COMMITTED_ONLY = Long.MAX_VALUE;
 
-    /** How the queue stands in one partition. */
+    /** The queue's stored state in one partition. */
     static final class Place {
-        /** Everything that became visible below was looked at: what is left of it is known. */
+        /** The offset below which the queue has read all records that became visible. */
         long looked;
 
-        /** So was a part of the transaction there: see {@link LogPosition#within}. */
+        /**
+         * The read position inside the transaction at that offset; see {@link LogPosition#within}.
+         */
         long within = LogPosition.OUTSIDE;
 
-        /** Messages below may have been with a consumer. */
+        /** The offset below which messages may have been delivered. */
         long handed;
 
-        /** Whether nothing is left below any {@link IdleMark} of its shard either. */
+        /** True if the queue also has no messages below the {@link IdleMark} of its shard. */
         boolean idle;
 
-        // Null while there is nothing: most queues have nothing in most partitions.
+        // Null while empty, because most queues have no messages in most partitions.
         private @Nullable Offsets left;
         private @Nullable Offsets done;
         private @Nullable OffsetsByLevel dead;
 
-        /** How often messages came back, of those that did. */
+        /** The nonzero return counts, by offset. */
         Map<Long, Integer> returns = Map.of();
 
-        /** What {@link MessageAttributes} wrote of those that are left; null: nothing. */
+        /** The serialized {@link MessageAttributes} of the remaining messages, or null if none. */
         @Nullable ByteBuf messageAttributes;
 
         /** The leases in the order of their offsets, or null if there never was one. */
         @Nullable Map<Long, Leases.Stored> leases;
 
-        /** Nothing is left below {@code offset}. */
+        /** Marks the partition as idle, with no messages below {@code offset}. */
         void lookAsIdle(long offset) {
             idle = true;
             looked = offset;
         }
 
-        /** Messages below {@link #looked} that belong to the queue and are not acknowledged. */
+        /** Returns the queue's unacknowledged messages below {@link #looked}. */
         Offsets left() {
             left = left == null ? new Offsets() : left;
             return left;
         }
 
-        /** Messages that are, and may still have to be looked at. */
+        /** Returns the acknowledged messages that recovery may read again and must skip. */
         Offsets done() {
             done = done == null ? new Offsets() : done;
             return done;
         }
 
-        /** Messages that are dead and kept, by reason. */
+        /** Returns the kept dead letters, by reason. */
         OffsetsByLevel dead() {
             dead = dead == null ? new OffsetsByLevel() : dead;
             return dead;
@@ -81,7 +83,8 @@ final class StoredQueue {
             if (dead != null) {
                 dead.remove(offset);
             }
-            // What is not known to be left has come since: below, too, if a transaction held it.
+            // An unknown message arrived after the snapshot. If it was part of a transaction, its
+            // offset may be below the read position.
             if (left == null || !left.remove(offset)) {
                 done().add(offset);
             }
@@ -102,7 +105,7 @@ final class StoredQueue {
             returns.put(offset, count);
         }
 
-        /** Reads what is left, in as many sets as there are, done and dead. */
+        /** Reads the sets of remaining messages, followed by the acknowledged and the dead ones. */
         void readSets(ByteBuf in) {
             for (int i = in.readUnsignedShort(); i > 0; i--) {
                 Offsets some = Offsets.read(in);
@@ -119,10 +122,10 @@ final class StoredQueue {
 
     QueueSpec spec;
 
-    /** Null: it is no queue over a topic. */
+    /** The topic of a topic queue, or null for other queues. */
     @Nullable QueueSource source;
 
-    /** Where such a queue was told to begin, by partition. */
+    /** The start offsets of a topic queue, by partition index. */
     Map<Integer, Long> starts = Map.of();
 
     /** See {@link QueueReader#uncommittedFrom()}. */
@@ -135,7 +138,7 @@ final class StoredQueue {
         this.spec = spec;
     }
 
-    /** Does nothing if that is known already. */
+    /** Applies a transaction's acknowledgement. Has no effect if it was already applied. */
     void acknowledge(QueuedMessage message) {
         Place place = places.get(message.partition());
         if (place != null && !place.idle) {

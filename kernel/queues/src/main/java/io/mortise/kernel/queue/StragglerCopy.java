@@ -19,15 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Brings what the queues of a lane still need of a partition's oldest part to the end of a log of
- * the broker's own, so that retention may go on: once for all queues, and only if little is left
- * there. Used on the lane.
+ * Copies stragglers, the few messages that queues still need from the oldest part of a partition,
+ * to the end of an internal topic so that retention can proceed. Each message is copied once for
+ * all queues of a {@link QueueLane}. Confined to the executor of those queues.
  */
 final class StragglerCopy implements PickingReader.Picker, Runnable {
-    /** Where more than one message in so many is left, retention has to wait. */
+    /** Retention has to wait if more than one in this many records is still needed. */
     private static final long SPARSE = 8;
 
-    /** So many are copied however little they keep. */
+    /** Up to this many messages are copied regardless of how little space that frees. */
     private static final long FEW = 64;
 
     private static final int MAX_WRITING = 256;
@@ -41,10 +41,10 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
     private final Runnable then;
     private final PickingReader reader;
 
-    /** What cannot be read any more: nothing waits for it. */
+    /** The offsets that can no longer be read and are skipped. */
     private final Offsets gone = new Offsets();
 
-    /** Copies that are not durable yet. */
+    /** The number of copies that are not durable yet. */
     private int writing;
 
     private long next;
@@ -52,8 +52,11 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
     private int targetPartition;
 
     /**
-     * @param to retention wants to go there
-     * @param then told when nothing below is needed any more, and that is durable
+     * Creates a copy task for a range of a partition.
+     *
+     * @param to the offset up to which retention wants to delete
+     * @param then called when no record below {@code to} is needed any more and that state is
+     *     durable
      */
     StragglerCopy(QueueLane lane, Partition partition, long from, long to, Runnable then) {
         this.lane = lane;
@@ -65,12 +68,12 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
         this.reader = new PickingReader(lane.delivery(), partition, this);
     }
 
-    /** Begins, or begins again. */
+    /** Starts or restarts the copy. */
     @Override
     public void run() {
         next = 0;
         if (partition.logStartOffset() >= to) {
-            then.run(); // somebody deleted it on purpose
+            then.run(); // The range was deleted explicitly.
             return;
         }
         Topic into = lane.stragglers();
@@ -95,7 +98,9 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
         return found;
     }
 
-    /** Whether all was looked at, and little is left. */
+    /**
+     * Returns true if all queues have read the range and few enough messages remain to copy them.
+     */
     private boolean sparse() {
         long most = Math.max(FEW, (to - from) / SPARSE);
         long left = 0;
@@ -141,7 +146,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
         return first < to ? first : -1;
     }
 
-    /** The first message at or past {@code at} that a queue needs, or -1. */
+    /** Returns the first offset at or after {@code at} that a queue needs, or -1. */
     private long left(long at) {
         long first = -1;
         for (Backlog each : backlogs()) {
@@ -154,7 +159,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
     @Override
     public void gone(long start, long end) {
         for (long at = left(start); at >= 0 && at < end; at = left(at + 1)) {
-            gone.add(at); // whoever hands it out finds that, too
+            gone.add(at); // The dispatcher detects the missing record too.
         }
     }
 
@@ -186,7 +191,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
         return true;
     }
 
-    /** One message on its way to the end of the other log. */
+    /** The pending append of one message to the stragglers topic. */
     private final class Copy implements Partition.AppendCallback, Runnable {
         private final Placement placement = new Placement();
         private final Topic into;
@@ -197,7 +202,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
             this.offset = offset;
         }
 
-        /** The answer took its time. After a refusal nothing more is heard. */
+        /** Handles a deferred append result. No further callback follows a refusal. */
         @Override
         public void run() {
             if (placement.refusal() != null) {
@@ -228,7 +233,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
         }
         next = 0;
         if (wanted(0) >= 0) {
-            lane.later(this, PAUSE_NANOS); // some could not be written
+            lane.later(this, PAUSE_NANOS); // Some copies failed, so retry.
             return;
         }
         List<Backlog> changed = backlogs();

@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * Restores the order of waiting messages that were {@linkplain StragglerCopy copied} from several
- * partitions into one. Each copy is read once for its key before any is delivered. Used on the
- * lane.
+ * Restores the order of ready messages that were {@linkplain StragglerCopy copied} from several
+ * partitions into one. Each copy is read once for its merge key before any is delivered. Confined
+ * to the queue's executor ({@link QueueLane}).
  */
 final class StragglerOrder {
     private record Copy(long key, long originalOffset, long offset) {}
@@ -22,7 +22,9 @@ final class StragglerOrder {
                     Comparator.comparingLong(Copy::key).thenComparingLong(Copy::originalOffset));
 
     /**
-     * @param waiting the live set of waiting offsets
+     * Creates the order for a ready queue.
+     *
+     * @param waiting the live set of ready offsets
      */
     StragglerOrder(Offsets waiting) {
         this.waiting = waiting;

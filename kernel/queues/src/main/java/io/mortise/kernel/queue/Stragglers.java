@@ -3,7 +3,10 @@
 
 package io.mortise.kernel.queue;
 
-/** What is left of a partition's oldest messages in one queue, dead or alive. Used on the lane. */
+/**
+ * A view of the active and dead messages that remain in one queue and partition, used to find and
+ * move the oldest ones. Confined to the queue's executor ({@link QueueLane}).
+ */
 final class Stragglers {
     private final Backlog backlog;
     private final ActiveMessages active;
@@ -13,20 +16,23 @@ final class Stragglers {
         this.active = backlog.active();
     }
 
-    /** Whether some below an offset must stay: others of their key come behind them. */
+    /**
+     * Returns true if messages below an offset must not be moved, because the queue is ordered by
+     * key.
+     */
     boolean keepPlaces(long below) {
         long first = nextAlive(0);
         return backlog.queue().options().orderedByKey() && first >= 0 && first < below;
     }
 
-    /** The first that is left at or past {@code from}, or -1. */
+    /** Returns the first active or dead message at or after {@code from}, or -1. */
     long next(long from) {
         DeadLetters dead = backlog.deadLetters();
         long next = nextAlive(from);
         return dead == null ? next : first(next, dead.reasons().next(from));
     }
 
-    /** The same of those that are not dead. */
+    /** Returns the first active message at or after {@code from}, or -1. */
     long nextAlive(long from) {
         long next = first(active.lines().next(from), active.inFlight().inFlight().next(from));
         MessageAttributes messageAttributes = active.messageAttributes();
@@ -37,7 +43,7 @@ final class Stragglers {
         return one < 0 || other >= 0 && other < one ? other : one;
     }
 
-    /** How many are left below an offset, counted to {@code most}. */
+    /** Counts the remaining messages below an offset, stopping at {@code most}. */
     long count(long below, long most) {
         long count = 0;
         for (long at = next(0); at >= 0 && at < below && count < most; at = next(at + 1)) {
@@ -46,16 +52,19 @@ final class Stragglers {
         return count;
     }
 
-    /** A message lies elsewhere now, at {@code there} of another partition or of this one. */
+    /**
+     * Moves the state of a message that was copied to offset {@code there} of {@code to}, which may
+     * be the same partition.
+     */
     void move(long offset, Backlog to, long there) {
         if (next(offset) != offset) {
-            return; // it was settled meanwhile
+            return; // The message was settled during the copy.
         }
         QueueReader queue = backlog.queue();
         if (queue.lane()
                 .reserved()
                 .contains(new QueuedMessage(queue.notes().key(), backlog.key(), offset))) {
-            return; // a transaction names it by this place; it is copied again later
+            return; // A transaction refers to this offset; the message is copied again later.
         }
         DeadLetters dead = backlog.deadLetters();
         to.active().inFlight().came(there, Math.abs(active.inFlight().returns(offset)));

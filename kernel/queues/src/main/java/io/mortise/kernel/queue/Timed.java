@@ -3,12 +3,12 @@
 
 package io.mortise.kernel.queue;
 
-/** Waits for times on its {@link QueueLane}. */
+/** The callback for timers of a {@link QueueLane}. */
 interface Timed {
     /**
-     * A time has come.
+     * Called when a timer expires.
      *
-     * @param number as it was set with
+     * @param number the value with which the timer was set
      */
     void due(long number);
 }

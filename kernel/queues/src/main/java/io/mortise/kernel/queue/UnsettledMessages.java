@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 
 /**
- * The messages that one consumer has and did not settle, by tag. Tags rise, so they are found by
- * halving; what is settled gives way now and then. Not thread-safe.
+ * The unsettled messages of one consumer, by tag. Tags ascend and are found by binary search;
+ * settled entries are compacted occasionally. Not thread-safe.
  */
 final class UnsettledMessages {
     private static final int LEAST = 8;
@@ -19,10 +19,10 @@ final class UnsettledMessages {
     private long[] tags = {};
     private long[] offsets = {};
 
-    /** Null where it is settled. */
+    /** The source of each message, or null for a settled entry. */
     private @Nullable MessageSource[] shelves = {};
 
-    /** By when they are to be settled, where that is limited; made when one is. */
+    /** The timers of the acknowledgement deadlines. Allocated when the first is set. */
     private int @Nullable [] timers;
 
     private int first;
@@ -71,13 +71,13 @@ final class UnsettledMessages {
         end = kept;
     }
 
-    /** Where a tag's entry is, or -1. */
+    /** Returns the index of a tag's entry, or -1. */
     int find(long tag) {
         int at = Arrays.binarySearch(tags, first, end, tag);
         return at >= 0 && shelves[at] != null ? at : -1;
     }
 
-    /** Where the first entry at or past a place is, or -1. */
+    /** Returns the index of the first entry at or after {@code from}, or -1. */
     int next(int from) {
         int at = Math.max(from, first);
         while (at < end && shelves[at] == null) {
@@ -86,7 +86,7 @@ final class UnsettledMessages {
         return at < end ? at : -1;
     }
 
-    /** An entry's timer, or {@link TimerWheel#NONE}. */
+    /** Returns an entry's timer, or {@link TimerWheel#NONE}. */
     int timer(int at) {
         return timers == null ? TimerWheel.NONE : timers[at];
     }
@@ -101,7 +101,7 @@ final class UnsettledMessages {
         }
     }
 
-    /** Where the oldest entry is, or -1. */
+    /** Returns the index of the oldest entry, or -1. */
     int oldest() {
         while (first < end && shelves[first] == null) {
             first++;
@@ -109,7 +109,7 @@ final class UnsettledMessages {
         return first < end ? first : -1;
     }
 
-    /** Where the youngest entry is, or -1. */
+    /** Returns the index of the newest entry, or -1. */
     int youngest() {
         while (first < end && shelves[end - 1] == null) {
             end--;
@@ -117,7 +117,7 @@ final class UnsettledMessages {
         return first < end ? end - 1 : -1;
     }
 
-    /** A message that may be here lies elsewhere now. */
+    /** Updates the location of a copied message, if this consumer has it. */
     void move(MessageSource from, long offset, MessageSource to, long there) {
         for (int i = first; i < end; i++) {
             if (offsets[i] == offset && from.equals(shelves[i])) {
@@ -136,16 +136,16 @@ final class UnsettledMessages {
         return offsets[at];
     }
 
-    /** The entry's partition. */
+    /** Returns the source of an entry. */
     MessageSource source(int at) {
         MessageSource source = shelves[at];
         if (source == null) {
-            throw new IllegalStateException("tag " + tags[at] + " is settled");
+            throw new IllegalStateException("tag " + tags[at] + " is already settled");
         }
         return source;
     }
 
-    /** The same; it is settled. */
+    /** Removes an entry and returns its source. */
     MessageSource remove(int at) {
         MessageSource source = source(at);
         shelves[at] = null;

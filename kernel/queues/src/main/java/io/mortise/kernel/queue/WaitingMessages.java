@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Goes once through the messages that wait in a queue, for the administration, and takes none from
- * a consumer: looking marks nothing as redelivered and counts towards no delivery limit. Messages
- * that are published after it was made are not reached. Its stages complete on the queue's lane, or
- * fail as those of {@link io.mortise.spi.queue.Queue} do. One call at a time, from any thread.
+ * Iterates once over the ready messages of a queue, for administration. Browsing takes no message
+ * from a consumer, marks none as redelivered and does not count towards a delivery limit. Messages
+ * published after its creation are not included. Its stages complete on the queue's executor, or
+ * fail like those of {@link io.mortise.spi.queue.Queue}. May be called from any thread, one call at
+ * a time.
  */
 public final class WaitingMessages {
     private final NamedQueue queue;
@@ -48,7 +49,7 @@ public final class WaitingMessages {
         }
     }
 
-    /** On the lane. */
+    /** Must be called on the queue's executor. */
     WaitingMessages(NamedQueue queue, QueueReader reader) {
         this.queue = queue;
         this.reader = reader;
@@ -63,12 +64,12 @@ public final class WaitingMessages {
         }
     }
 
-    /** Returns a line for each partition and priority that has messages. */
+    /** Returns a cursor for each partition and priority that has messages. */
     public List<Line> lines() {
         return List.copyOf(lines);
     }
 
-    /** Returns up to {@code max} further messages of a line; none at its end. */
+    /** Returns up to {@code max} further messages of a cursor, or an empty run at its end. */
     public CompletionStage<Run> next(Line line, int max) {
         return queue.ask(
                 Runnable::run,
@@ -81,7 +82,7 @@ public final class WaitingMessages {
                 });
     }
 
-    /** Returns the runs without the messages that have stopped waiting. */
+    /** Returns the runs without the messages that are no longer ready. */
     public CompletionStage<List<Run>> stillWaiting(List<Run> runs) {
         return queue.ask(
                 Runnable::run,
@@ -98,7 +99,7 @@ public final class WaitingMessages {
                 run.offsets().stream().filter(waiting::contains).toList());
     }
 
-    /** Moves behind the line's next message; false if it has none. */
+    /** Advances a cursor past its next message, or returns false if there is none. */
     private boolean advance(Line line) {
         ActiveMessages active = active(line.partition);
         long offset =
@@ -114,10 +115,10 @@ public final class WaitingMessages {
     }
 
     /**
-     * Takes messages out of the queue as if they were acknowledged; one that a consumer has by now
-     * stays with it.
+     * Removes messages from the queue as if they were acknowledged. Messages that have been
+     * delivered in the meantime stay with their consumers.
      *
-     * @return completes once that outlives kill -9
+     * @return a stage that completes once the removal is durable
      */
     public CompletionStage<Void> acknowledge(List<Run> runs) {
         return queue.<Void>ask(

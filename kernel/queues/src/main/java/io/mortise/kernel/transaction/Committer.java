@@ -35,9 +35,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Commits one transaction after the other under a name of {@link Positions}. What a transaction
- * acknowledges is part of the record that decides it, and stays there until the queues have noted
- * it. Used by one transaction at a time; nothing blocks.
+ * Commits transactions one at a time under one name in {@link Positions}. A transaction's
+ * acknowledgements are part of its commit record and stay there until the queues have stored them.
+ * Used by one transaction at a time; never blocks.
  */
 final class Committer {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -58,12 +58,12 @@ final class Committer {
         this.name = "$transactions/" + index;
     }
 
-    /** The acknowledgements that an earlier run has left. */
+    /** Returns the acknowledgements that remain in the commit record from before the restart. */
     List<QueuedMessage> left() {
         return Decision.acknowledged(positions.read(TenantId.DEFAULT, name));
     }
 
-    /** Fails only if it is certain that nothing of it counts. */
+    /** Commits a transaction. The stage fails only if the transaction certainly did not commit. */
     CompletionStage<Void> commit(
             Map<PartitionKey, Batch> batches, List<QueuedMessage> acknowledged) {
         return begun().thenCompose(TransactionalProducer::begin)
@@ -122,7 +122,7 @@ final class Committer {
             durable.completeExceptionally(
                     topic == null
                             ? new RefusedException(
-                                    Reason.UNKNOWN_TOPIC, "a topic of the transaction is deleted")
+                                    Reason.UNKNOWN_TOPIC, "a topic of the transaction was deleted")
                             : new RefusedException(
                                     Reason.NOT_READY,
                                     topic.name() + "-" + to.index() + " is not open"));
@@ -171,7 +171,7 @@ final class Committer {
                                                                 : failedFuture(failed)));
     }
 
-    /** The queues have noted that these were acknowledged. */
+    /** Removes acknowledgements from the commit record after the queues have stored them. */
     CompletionStage<Void> forget(List<QueuedMessage> acknowledged) {
         Map<String, @Nullable String> none = new HashMap<>();
         acknowledged.forEach(message -> none.put(Decision.key(message), null));

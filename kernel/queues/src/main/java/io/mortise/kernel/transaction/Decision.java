@@ -12,10 +12,11 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * The texts that commit a plugin's transaction, as docs/internals/file-formats.md has them. Pure.
+ * Encodes and decodes the entries of the commit record of a plugin's transaction, as specified in
+ * docs/internals/file-formats.md. Stateless.
  */
 final class Decision {
-    /** Its text tells one transaction from the one before. */
+    /** The key of the entry that distinguishes a transaction from the previous one. */
     static final String NUMBER = "number";
 
     private static final int PARTS = 4;

@@ -27,7 +27,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What a plugin has put into a transaction: one batch for each partition, and tags. */
+/**
+ * Buffers a plugin's transaction until the commit: one record batch per partition and the delivery
+ * tags to acknowledge.
+ */
 final class GatheredTransaction implements Transaction {
     private final PluginTransactions transactions;
     private final Clock clock;
@@ -36,7 +39,7 @@ final class GatheredTransaction implements Transaction {
     private long bytes;
     private boolean committing;
 
-    /** The records for one partition, not finished before the producer is known. */
+    /** The records for one partition. The batch is finished once the producer ID is known. */
     record Batch(BatchBuilder builder, ByteBuf bytes) {
         static Batch begin() {
             var batch = new Batch(new BatchBuilder(), Unpooled.buffer());
@@ -71,7 +74,8 @@ final class GatheredTransaction implements Transaction {
                         encoded.readableBytes());
         if (bytes + size > MOST_BYTES) {
             throw new RefusedException(
-                    Reason.TOO_LARGE, "a transaction has at most " + MOST_BYTES + " bytes");
+                    Reason.TOO_LARGE,
+                    "the transaction exceeds the maximum size of " + MOST_BYTES + " bytes");
         }
         bytes += size;
         batches.computeIfAbsent(new PartitionKey(topic.id(), partition), _ -> Batch.begin())
@@ -110,7 +114,7 @@ final class GatheredTransaction implements Transaction {
 
     private void checkOpen() {
         if (committing) {
-            throw new IllegalStateException("the transaction is committed already");
+            throw new IllegalStateException("commit was already called on this transaction");
         }
     }
 }

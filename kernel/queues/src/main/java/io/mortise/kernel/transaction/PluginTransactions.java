@@ -29,25 +29,31 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Commits the transactions of plugins, several at once, and has the queues catch up with those that
- * a crash has cut short. Any thread; nothing blocks.
+ * Commits the transactions of plugins concurrently, and after a crash applies the committed
+ * acknowledgements that the queues had not stored. Thread-safe; never blocks.
  */
 public final class PluginTransactions {
     private static final Logger LOG = LoggerFactory.getLogger(PluginTransactions.class);
 
-    /** So many are committed at once, and others wait. Never lowered: a start reads as many. */
+    /**
+     * The maximum number of concurrent commits. It must never be lowered, because recovery reads
+     * this many commit records.
+     */
     private static final int COMMITTERS = 64;
 
     private final DeliveryServices services;
     private final List<Committer> committers = new ArrayList<>();
     private final Executor lane;
 
-    /** On the lane, as the next; the one that was used last is first. */
+    /**
+     * The idle committers, most recently used first. This field and {@code waiting} are confined to
+     * the serial executor.
+     */
     private final ArrayDeque<Committer> idle = new ArrayDeque<>();
 
     private final ArrayDeque<Consumer<Committer>> waiting = new ArrayDeque<>();
 
-    /** Commits wait until {@link #start} is through. */
+    /** Creates the service. Commits wait until {@link #start} has completed. */
     public PluginTransactions(
             DeliveryServices services, Positions positions, Transactions transactions) {
         this.services = services;
@@ -58,10 +64,10 @@ public final class PluginTransactions {
     }
 
     /**
-     * Starts the queues, without what committed transactions have acknowledged.
+     * Starts the queues and applies the acknowledgements of committed transactions.
      *
-     * @param positions of {@link Positions#start}
-     * @return as {@link QueueRegistry#start}
+     * @param positions the stage returned by {@link Positions#start}
+     * @return a stage that completes like that of {@link QueueRegistry#start}
      */
     public CompletionStage<Void> start(CompletionStage<Void> positions, QueueRegistry queues) {
         Map<Committer, List<QueuedMessage>> left = new HashMap<>();
@@ -71,9 +77,10 @@ public final class PluginTransactions {
                         .exceptionally(
                                 failed -> {
                                     LOG.error(
-                                            "Positions cannot be read: connectors and transactions"
-                                                    + " wait, and queues may deliver again what a"
-                                                    + " transaction has acknowledged",
+                                            "Cannot read the stored positions. Connectors and"
+                                                    + " transactions are blocked, and queues may"
+                                                    + " redeliver messages that a transaction"
+                                                    + " acknowledged",
                                             failed);
                                     return List.of();
                                 });
@@ -91,7 +98,7 @@ public final class PluginTransactions {
         return into.values().stream().flatMap(List::stream).toList();
     }
 
-    /** One with nothing in it. */
+    /** Begins an empty transaction. */
     public Transaction begin() {
         return new GatheredTransaction(this, services.clock());
     }
@@ -104,8 +111,8 @@ public final class PluginTransactions {
             outcome.completeExceptionally(
                     new RefusedException(
                             Reason.INVALID_TRANSACTION,
-                            "a message that the transaction acknowledges is not its consumer's any"
-                                    + " more"));
+                            "a message that the transaction acknowledges is no longer held by its"
+                                    + " consumer"));
             return outcome;
         }
         lane.execute(
@@ -127,8 +134,8 @@ public final class PluginTransactions {
                 .commit(batches, messages)
                 .whenComplete(
                         (_, failed) -> {
-                            // A queue that has ended may have done so with the broker: the
-                            // decision stays for the next start then.
+                            // A queue may have ended because the broker is stopping. In that case
+                            // the commit record is kept for the next start.
                             end(reserved, failed == null)
                                     .thenAccept(
                                             noted ->
@@ -145,7 +152,7 @@ public final class PluginTransactions {
                         });
     }
 
-    /** Completes with whether all queues have noted it. */
+    /** Acknowledges or requeues the messages, and completes with true if all queues stored that. */
     private static CompletionStage<Boolean> end(
             List<ReservedMessages> reserved, boolean acknowledge) {
         return reserved.stream()

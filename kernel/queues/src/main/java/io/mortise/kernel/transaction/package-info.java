@@ -1,15 +1,15 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Transactions of plugins: records of several partitions and acknowledgements of queues, all or
- * none. {@link io.mortise.kernel.transaction.PluginTransactions} is the way in. How it works:
+ * Transactions of plugins, which atomically append records to several partitions and acknowledge
+ * queue messages. The entry point is {@link io.mortise.kernel.transaction.PluginTransactions}. See
  * docs/internals/transactions.md.
  *
  * <p>Imports {@code delivery}, {@code position}, {@code queue}, {@code record}.
  *
  * <ul>
- *   <li>A message is gone from its queue exactly if the records of its transaction count, whatever
- *       dies or fails when ({@code PluginTransactionTest}).
+ *   <li>A message leaves its queue if and only if the records of its transaction are committed,
+ *       regardless of crashes and failures ({@code PluginTransactionTest}).
  * </ul>
  */
 @NullMarked

@@ -156,6 +156,6 @@ class KeyOrderTest {
                 .hasMessageContaining("not both");
         Queue queue = queue(ORDERED);
         assertThatThrownBy(() -> world.await(queue.change(QueueOptions.DEFAULT, world.loop)))
-                .hasMessageContaining("never changes");
+                .hasMessageContaining("cannot be changed");
     }
 }

@@ -175,7 +175,7 @@ class TopicQueueTest {
         assertThat(world.registry.all(TenantId.DEFAULT)).isEmpty();
         assertThat(world.registry.find(TenantId.DEFAULT, "q")).isNull();
         assertThatThrownBy(() -> world.await(queue.addFilter(new AddressFilter("#"), world.loop)))
-                .hasMessageContaining("no filters");
+                .hasMessageContaining("support filters");
         assertThatThrownBy(() -> declare("other", topic, 1, 0, QueueOptions.DEFAULT))
                 .hasMessageContaining("no such topic or partition");
         TestConsumer consumer = consumed(queue);

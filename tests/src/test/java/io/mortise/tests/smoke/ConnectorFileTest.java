@@ -149,7 +149,7 @@ final class ConnectorFileTest {
         for (String topics : List.of("orders/#", "orders;other", "orders/line1", "a b")) {
             assertThat(create("none", "{\"topics\": \"" + topics + "\", " + URL + "}"))
                     .startsWith("mortise: ")
-                    .contains("'" + topics + "' in topics is no topic");
+                    .contains("'" + topics + "' in topics is not a valid topic name");
         }
     }
 

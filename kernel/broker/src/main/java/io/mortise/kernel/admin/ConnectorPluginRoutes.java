@@ -10,7 +10,10 @@ import io.mortise.spi.security.ResourceType;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** {@code /connector-plugins}: what connectors there are, with their settings as JSON Schema. */
+/**
+ * The {@code /connector-plugins} routes, which list the available connector types and describe
+ * their settings as JSON Schema.
+ */
 public final class ConnectorPluginRoutes {
     private final ConnectorCatalog catalog;
 

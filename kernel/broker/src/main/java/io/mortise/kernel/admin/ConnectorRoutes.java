@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** {@code /connectors}. Secrets go in and never come out. */
+/** The {@code /connectors} routes. Secrets are accepted in requests but never returned. */
 public final class ConnectorRoutes {
-    /** A connector without a list of topics may reach every one. */
+    /** Stands for all topics, which a connector without a topic list may access. */
     private static final String ALL_TOPICS = "*";
 
     private static final int DEFAULT_TRIAL_RECORDS = 5;
@@ -110,7 +110,10 @@ public final class ConnectorRoutes {
                         .toList());
     }
 
-    /** A connector carries messages for whoever made it: it reads and writes nothing else. */
+    /**
+     * Checks that the caller is authorized for every topic that the connector reads or writes,
+     * because the connector acts on the caller's behalf.
+     */
     private void judgeTopics(AdminCall call, ConnectorDefinition connector) {
         CallerRights rights = call.rights();
         boolean source = connectors.catalog().isSource(connector);
@@ -135,7 +138,7 @@ public final class ConnectorRoutes {
         return row(definition);
     }
 
-    /** What a body asks for, if its caller may create that. */
+    /** Parses a definition from a request body and checks that the caller may create it. */
     private ConnectorDefinition defined(AdminCall call, AdminCall.Body body) {
         String name = body.text("name");
         if (!name.matches("[a-zA-Z0-9._-]{1,100}")) {
@@ -247,7 +250,8 @@ public final class ConnectorRoutes {
         String name = call.variable("name");
         String task = call.variable("task");
         if (!task.matches("[0-9]{1,6}")) {
-            throw AdminCall.invalid("'" + task + "' is no task: they are counted from 0");
+            throw AdminCall.invalid(
+                    "'" + task + "' is not a valid task index; tasks are numbered from 0");
         }
         connectors.restart(name, Integer.parseInt(task));
         return row(name);

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Offers connector plugins to the connectors that are defined.
+ * Registers connector plugins with the connector runtime when they start.
  *
  * @param <P> the provider's SPI interface
  */
@@ -36,6 +36,8 @@ final class ConnectorActivator<P> implements PluginActivator<P> {
     }
 
     /**
+     * Returns the activator for connector providers.
+     *
      * @param data the data directory, below which each plugin has a directory of its own
      */
     static ConnectorActivator<ConnectorProvider> connectors(
@@ -54,7 +56,7 @@ final class ConnectorActivator<P> implements PluginActivator<P> {
                 connectors);
     }
 
-    /** Of plugins that were written for 0.3. */
+    /** Returns the activator for sink plugins that were written against the SPI of 0.3. */
     static ConnectorActivator<SinkConnectorProvider> earlierSinks(
             PluginEnvironment environment, ConnectorRuntime connectors) {
         return new ConnectorActivator<>(
@@ -74,7 +76,7 @@ final class ConnectorActivator<P> implements PluginActivator<P> {
         return drainNanos -> registered.close();
     }
 
-    /** Connectors go on where they were when their plugin is back. */
+    /** Connectors wait for their plugin to return and then resume from their positions. */
     @Override
     public RemovalPolicy parting() {
         return RemovalPolicy.WAITS;
@@ -87,7 +89,7 @@ final class ConnectorActivator<P> implements PluginActivator<P> {
                 .toList();
     }
 
-    /** Shows a provider to the runtime. */
+    /** Registers a provider with the runtime. */
     private interface Offering<P> {
         Registration register(String pluginId, P provider, PluginContext context) throws Exception;
     }

@@ -14,21 +14,22 @@ import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.stream.LongStream;
 
-/** The offsets that a source's batches got; those of single records are worked out on demand. */
+/** The offsets assigned to a source's batches. Offsets of single records are computed on demand. */
 final class AppendedOffsets {
     private final Map<Partition, List<Range>> batches = new HashMap<>();
 
     private record Range(long base, long end) {}
 
-    /** Notes the next batch of a partition; {@code endOffset} is behind its last record. */
+    /** Records the next batch of a partition; {@code endOffset} is exclusive. */
     void add(Partition partition, long baseOffset, long endOffset) {
         batches.computeIfAbsent(partition, first -> new ArrayList<>())
                 .add(new Range(baseOffset, endOffset));
     }
 
     /**
-     * @param partitions of each record, in the order of appending; null for one that was passed
-     *     over
+     * Returns the partition and offset of each record, or null for a skipped record.
+     *
+     * @param partitions the partition of each record in append order, or null if it was skipped
      */
     List<@Nullable Place> places(List<@Nullable Partition> partitions) {
         Map<Partition, PrimitiveIterator.OfLong> next = new HashMap<>();

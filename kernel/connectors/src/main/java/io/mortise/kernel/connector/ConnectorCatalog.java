@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the connector plugins that run offer, and whether a definition would do. Blocks. */
+/**
+ * Describes the connector types of the running plugins and validates connector definitions. Methods
+ * block.
+ */
 public final class ConnectorCatalog {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectorCatalog.class);
 
@@ -34,11 +37,11 @@ public final class ConnectorCatalog {
     }
 
     /**
-     * A connector that a definition may mean.
+     * A connector type that a definition can select.
      *
-     * @param type what its definitions say as {@code type}
+     * @param type the value of the {@code type} setting that selects it
      * @param direction {@code sink} or {@code source}
-     * @param guarantee with its default settings
+     * @param guarantee the delivery guarantee with default settings
      */
     public record Type(
             String plugin,
@@ -47,7 +50,7 @@ public final class ConnectorCatalog {
             String description,
             Guarantee guarantee) {}
 
-    /** All, by plugin; a plugin's in its own order, so that the default comes first. */
+    /** Returns all types, sorted by plugin. A plugin's types keep their order, default first. */
     public List<Type> types() {
         List<Type> types = new ArrayList<>();
         plugins.all().entrySet().stream()
@@ -67,7 +70,7 @@ public final class ConnectorCatalog {
                                 .toList());
     }
 
-    /** One that cannot even describe itself hides no others. */
+    /** Describes a type, or returns empty on failure so that it does not hide the others. */
     private static Optional<Type> typeIfWhole(String plugin, Connector connector) {
         try {
             return Optional.of(type(plugin, connector));
@@ -90,14 +93,14 @@ public final class ConnectorCatalog {
                 connector.guarantee(new Settings(ConnectorSettings.defaults(connector))));
     }
 
-    /** One of them with its settings as JSON Schema. */
+    /** A connector type with its settings as JSON Schema. */
     public record Described(Type about, Map<String, Object> schema) {}
 
     /**
-     * Describes a connector.
+     * Describes a connector type.
      *
-     * @param settings say which of the plugin's connectors is meant, as in a definition
-     * @throws RefusedException there is none such
+     * @param settings select one of the plugin's connectors, as in a definition
+     * @throws RefusedException if there is no such plugin or connector
      */
     public Described describe(String pluginId, Map<String, String> settings) {
         ConnectorPlugin plugin = plugins.require(pluginId);
@@ -115,7 +118,7 @@ public final class ConnectorCatalog {
                 });
     }
 
-    /** A definition's settings as they may be shown: without secrets. */
+    /** Returns a definition's settings with secrets masked. */
     Map<String, String> shown(ConnectorDefinition definition) {
         Map<String, String> settings = definition.settings();
         ConnectorPlugin plugin = plugins.find(definition.plugin());
@@ -126,13 +129,16 @@ public final class ConnectorCatalog {
                         Redaction.NONE,
                         () -> ConnectorSettings.shown(plugin.provider().find(settings), settings));
             } catch (RefusedException broken) {
-                LOG.debug("Plugin {} does not know its secrets", definition.plugin(), broken);
+                LOG.debug(
+                        "Cannot determine the secret settings of plugin {}; masking all settings",
+                        definition.plugin(),
+                        broken);
             }
         }
         return ConnectorSettings.shown(null, settings);
     }
 
-    /** Whether a definition means a source; false if its plugin does not run. */
+    /** Returns true if a definition selects a source; false if its plugin is not running. */
     public boolean isSource(ConnectorDefinition definition) {
         ConnectorPlugin plugin = plugins.find(definition.plugin());
         return plugin != null
@@ -143,9 +149,9 @@ public final class ConnectorCatalog {
     }
 
     /**
-     * What is wrong with a definition; empty if nothing is. The other system is not asked.
+     * Returns the validation errors of a definition, without contacting the external system.
      *
-     * @throws RefusedException its plugin does not run, or has no such connector
+     * @throws RefusedException if the plugin is not running or has no such connector
      */
     public List<SettingFault> faults(ConnectorDefinition definition) {
         return checks.faults(plugins.require(definition.plugin()), definition);

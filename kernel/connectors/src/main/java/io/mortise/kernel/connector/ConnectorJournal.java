@@ -34,8 +34,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Entries of one name in the internal topic that a connector's journals share: records with the
- * name as their key, in one partition, kept until the connector is removed. Any thread; blocks.
+ * A named journal of a connector. All journals of a connector share one internal topic with one
+ * partition, in which the journal's name is the record key. Entries are kept until the connector is
+ * removed. Thread-safe; methods block.
  */
 final class ConnectorJournal implements Journal {
     private static final String PREFIX = "__mortise_journal_";
@@ -56,13 +57,13 @@ final class ConnectorJournal implements Journal {
     }
 
     /**
-     * Opens one, and makes the topic if it is the connector's first.
+     * Opens a journal, and creates the topic if this is the connector's first.
      *
-     * @throws RefusedException it cannot be opened (now)
+     * @throws RefusedException if the journal cannot be opened at present
      */
     static ConnectorJournal open(TaskGroup group, String name) {
         if (!name.matches("[a-z0-9-]+")) {
-            throw new IllegalArgumentException("no name of a journal: " + name);
+            throw new IllegalArgumentException("invalid journal name: " + name);
         }
         Topics topics = group.services().topics();
         TenantId tenant = group.definition().tenant();

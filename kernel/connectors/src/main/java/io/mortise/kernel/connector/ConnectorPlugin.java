@@ -12,13 +12,13 @@ import io.mortise.spi.plugin.PluginContext;
 import java.util.List;
 import java.util.Map;
 
-/** A plugin that runs, with the connectors that it offers. */
+/** A running plugin that provides connectors. */
 record ConnectorPlugin(ConnectorProvider provider, PluginContext context) {
     /**
-     * The connector that a definition means.
+     * Returns the connector that a definition selects.
      *
-     * @param settings the definition's, as they were written
-     * @throws RefusedException the plugin has none such
+     * @param settings the definition's unresolved settings
+     * @throws RefusedException if the plugin has no such connector
      */
     Connector connector(Map<String, String> settings) {
         Connector found = provider.find(settings);
@@ -33,7 +33,7 @@ record ConnectorPlugin(ConnectorProvider provider, PluginContext context) {
                         .formatted(
                                 context.pluginId(),
                                 type == null
-                                        ? "such as the settings name"
+                                        ? "that matches the settings"
                                         : "of type '" + type + "'",
                                 all.isEmpty() ? "none" : String.join(", ", all)));
     }

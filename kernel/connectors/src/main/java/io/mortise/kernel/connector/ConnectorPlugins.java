@@ -11,13 +11,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** The connector plugins that run, by id. Any thread. */
+/** The running connector plugins, by id. Thread-safe. */
 final class ConnectorPlugins {
     private final Map<String, ConnectorPlugin> running = new ConcurrentHashMap<>();
     private final Function<String, @Nullable String> absence;
 
     /**
-     * @param absence why a plugin does not run, in a sentence, by id; null if it does
+     * Creates an empty registry.
+     *
+     * @param absence maps a plugin id to a sentence that explains why the plugin is not running, or
+     *     to null if it is running
      */
     ConnectorPlugins(Function<String, @Nullable String> absence) {
         this.absence = absence;
@@ -27,7 +30,7 @@ final class ConnectorPlugins {
         running.put(id, plugin);
     }
 
-    /** False if another version has taken its place. */
+    /** Removes a plugin, or returns false if another version has replaced it. */
     boolean remove(String id, ConnectorPlugin plugin) {
         return running.remove(id, plugin);
     }
@@ -41,13 +44,16 @@ final class ConnectorPlugins {
     }
 
     /**
-     * @throws RefusedException it does not run
+     * Returns a running plugin.
+     *
+     * @throws RefusedException if the plugin is not running
      */
     ConnectorPlugin require(String id) {
         ConnectorPlugin plugin = running.get(id);
         if (plugin == null) {
             throw new RefusedException(
-                    Reason.UNKNOWN_RESOURCE, absenceOf(id) + "; a connector needs it active");
+                    Reason.UNKNOWN_RESOURCE,
+                    absenceOf(id) + "; the plugin must be active to use its connectors");
         }
         return plugin;
     }
@@ -56,9 +62,9 @@ final class ConnectorPlugins {
         return Map.copyOf(running);
     }
 
-    /** Why a plugin does not run, in plain words. */
+    /** Returns a user-readable explanation of why a plugin is not running. */
     String absenceOf(String id) {
         String why = absence.apply(id);
-        return why == null ? "plugin " + id + " is stopping, or carries no connectors" : why;
+        return why == null ? "plugin " + id + " is stopping or provides no connectors" : why;
     }
 }

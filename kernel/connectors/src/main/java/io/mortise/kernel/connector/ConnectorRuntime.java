@@ -39,8 +39,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs what the metadata defines with the plugins that are there. Any thread; what starts and stops
- * tasks runs one at a time, aside.
+ * Runs the connectors that the metadata defines, using the available plugins. Thread-safe; a
+ * connector's tasks are started and stopped by one operation at a time.
  */
 public final class ConnectorRuntime implements AutoCloseable {
     /** Limits the heap that trial runs use for decoded records. */
@@ -57,10 +57,11 @@ public final class ConnectorRuntime implements AutoCloseable {
     private final Registration failed;
 
     /**
-     * Begins to follow the metadata.
+     * Creates the runtime and subscribes to metadata changes.
      *
-     * @param secrets what settings may refer to
-     * @param absence why a plugin does not run, in a sentence, by id; null if it does
+     * @param secrets resolves the secret references in settings
+     * @param absence maps a plugin id to a sentence that explains why the plugin is not running, or
+     *     to null if it is running
      */
     public ConnectorRuntime(
             Metadata metadata,
@@ -79,7 +80,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                         .kernel()
                         .gauge(
                                 "mortise_connector_failed",
-                                "Connectors with a task that has given up",
+                                "Connectors that have a failed task",
                                 running::failed);
     }
 
@@ -95,7 +96,10 @@ public final class ConnectorRuntime implements AutoCloseable {
         }
     }
 
-    /** Its positions and journals go, unless another one has its name: that began with none. */
+    /**
+     * Deletes a removed connector's positions and journals, unless a new connector has the same
+     * name. The creation of that connector has already deleted them.
+     */
     private void forget(@Nullable ConnectorDefinition removed) {
         if (removed != null && metadata.image().connectors().find(removed.name()) == null) {
             clean(removed).toCompletableFuture().join();
@@ -111,14 +115,14 @@ public final class ConnectorRuntime implements AutoCloseable {
                                         services.topics(), definition.tenant(), definition.name()));
     }
 
-    /** What the plugins that run offer. */
+    /** Returns the catalog of the connector types that the running plugins provide. */
     public ConnectorCatalog catalog() {
         return new ConnectorCatalog(plugins, checks);
     }
 
     /**
-     * A connector plugin has started: its connectors run until the registration is closed, which
-     * blocks until they have ended.
+     * Registers a started connector plugin. Its connectors run until the registration is closed,
+     * which blocks until they have stopped.
      */
     public Registration register(
             String pluginId, ConnectorProvider provider, PluginContext context) {
@@ -128,13 +132,13 @@ public final class ConnectorRuntime implements AutoCloseable {
         return () -> unregister(pluginId, plugin);
     }
 
-    /** The same for a plugin that offers sinks as 0.3 knew them. */
+    /** Registers a started plugin that provides a sink through the SPI of 0.3. */
     public Registration register(
             String pluginId, SinkConnectorProvider provider, PluginContext context) {
         return register(pluginId, new EarlierSinks(provider), context);
     }
 
-    /** Not if another version has taken its place: the tasks are that one's already. */
+    /** Stops a plugin's tasks, unless another version has replaced it and already owns them. */
     private void unregister(String pluginId, ConnectorPlugin plugin) {
         if (plugins.remove(pluginId, plugin)) {
             running.renew(namesOf(pluginId));
@@ -143,7 +147,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     }
 
     /**
-     * Tasks of a deleted connector end a moment later, and need their plugin's classes until then.
+     * Waits for the tasks of deleted connectors, which need their plugin's classes until they stop.
      */
     private void awaitDeleted() {
         List<String> defined = all().stream().map(ConnectorDefinition::name).toList();
@@ -151,8 +155,8 @@ public final class ConnectorRuntime implements AutoCloseable {
     }
 
     /**
-     * A plugin with formats has started: connectors can use them until the registration is closed,
-     * which blocks until none does.
+     * Registers a started format plugin. Connectors can use its formats until the registration is
+     * closed, which blocks until none uses them.
      */
     public Registration register(FormatProvider provider) {
         Registration added = services.formats().add(provider);
@@ -164,7 +168,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         };
     }
 
-    /** Names of the connectors that use formats of a provider. */
+    /** Returns the names of the connectors that use a provider's formats. */
     public List<String> namesOf(FormatProvider provider) {
         Set<String> formats = Formats.namesOf(provider);
         return all().stream()
@@ -180,7 +184,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         return all().stream().anyMatch(definition -> SinkTopics.isSelected(definition, topic));
     }
 
-    /** Names of the connectors that a plugin runs: why it should not be uninstalled. */
+    /** Returns the names of the connectors that depend on a plugin. */
     public List<String> namesOf(String pluginId) {
         List<String> names = new ArrayList<>();
         for (ConnectorDefinition definition : metadata.image().connectors().values()) {
@@ -193,10 +197,10 @@ public final class ConnectorRuntime implements AutoCloseable {
     }
 
     /**
-     * Begins the tasks that a connector shall have now; null if it shall have none.
+     * Starts a connector's tasks, or returns null if it should not run.
      *
-     * @param anew ends them and asks again; returns at once
-     * @throws RefusedException it cannot run as it is defined
+     * @param anew restarts all tasks asynchronously
+     * @throws RefusedException if the connector cannot run as defined
      */
     private @Nullable ConnectorTasks tasks(String name, Runnable anew) {
         ConnectorDefinition definition = metadata.image().connectors().find(name);
@@ -235,7 +239,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                 "connector type '" + connector.name() + "' is neither a sink nor a source");
     }
 
-    /** Checks and stores a definition; it runs as soon as it is committed. */
+    /** Validates and stores a definition. The connector starts once the definition is committed. */
     public CompletionStage<ConnectorDefinition> create(ConnectorDefinition definition) {
         check(definition);
         requireNone(metadata.image(), definition.name());
@@ -259,7 +263,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         }
     }
 
-    /** Where it puts records that it cannot carry, or null if it keeps none. */
+    /** Returns the name of a connector's dead-letter topic, or null if it has none. */
     public static @Nullable String deadLetterTopic(ConnectorDefinition definition) {
         return DeadLetters.topic(definition);
     }
@@ -273,12 +277,12 @@ public final class ConnectorRuntime implements AutoCloseable {
     }
 
     /**
-     * Changes topics and settings in place, checked as {@link #create} does; a task that runs ends,
-     * and the next one goes on where it was.
+     * Updates a connector's topics and settings, validated as in {@link #create}. Running tasks are
+     * restarted and resume from their positions.
      *
-     * @param topics null: as they are
-     * @param settings what changes; null removes one
-     * @param judge is shown the connector as it is to be, and throws to refuse it
+     * @param topics the new topics, or null to keep them
+     * @param settings the settings to change; a null value removes a setting
+     * @param judge receives the updated definition and throws to refuse it
      */
     public CompletionStage<ConnectorDefinition> update(
             String name,
@@ -292,7 +296,8 @@ public final class ConnectorRuntime implements AutoCloseable {
                     if (value == null) {
                         changed.remove(setting);
                     } else if (!value.equals(ConnectorSettings.HIDDEN)
-                            || !changed.containsKey(setting)) { // else it is what was shown
+                            || !changed.containsKey(setting)) {
+                        // The masked placeholder keeps the stored secret.
                         changed.put(setting, value);
                     }
                 });
@@ -310,13 +315,16 @@ public final class ConnectorRuntime implements AutoCloseable {
                 image -> {
                     if (!existing(image, name).equals(old)) {
                         throw new RefusedException(
-                                Reason.BUSY, "connector " + name + " was changed meanwhile");
+                                Reason.BUSY,
+                                "connector "
+                                        + name
+                                        + " was changed concurrently; retry the request");
                     }
                     return new Change<>(List.of(put(next)), next);
                 });
     }
 
-    /** Keeps the definition and ends or begins its task. */
+    /** Pauses or resumes a connector, keeping its definition. */
     public CompletionStage<ConnectorDefinition> pause(String name, boolean paused) {
         return metadata.change(
                 image -> {
@@ -338,7 +346,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         running.whileIdle(name, () -> {});
     }
 
-    /** Removes a connector and its positions; what it wrote stays. */
+    /** Removes a connector and its positions. The data that it wrote is kept. */
     public CompletionStage<ConnectorDefinition> remove(String name) {
         existing(metadata.image(), name);
         // A connector can be removed even if the positions are unavailable.
@@ -353,16 +361,16 @@ public final class ConnectorRuntime implements AutoCloseable {
                 });
     }
 
-    /** Begins its tasks anew, also FAILED ones. Blocks until the old ones have ended. */
+    /** Restarts all tasks of a connector, including failed ones. Blocks until the old ones stop. */
     public void restart(String name) {
         existing(metadata.image(), name);
         running.renew(name);
     }
 
     /**
-     * The same for one task.
+     * Restarts one task of a connector. Blocks until the old one stops.
      *
-     * @param task counts from 0
+     * @param task the zero-based task index
      */
     public void restart(String name, int task) {
         existing(metadata.image(), name);
@@ -370,10 +378,10 @@ public final class ConnectorRuntime implements AutoCloseable {
     }
 
     /**
-     * Has a connector look whether it could do its work, as {@link Connector#test} does. Blocks.
+     * Runs a connector's connection test, {@link Connector#test}. Blocks.
      *
-     * @param definition need not be stored
-     * @throws RefusedException it could not, with the reason in plain words
+     * @param definition the connector, which need not be stored
+     * @throws RefusedException if the test fails, with a user-readable reason
      */
     public void test(ConnectorDefinition definition) {
         TaskGroup group = group(definition, plugins.require(definition.plugin()), () -> {});
@@ -412,10 +420,10 @@ public final class ConnectorRuntime implements AutoCloseable {
     }
 
     /**
-     * Where a connector goes on: for a sink the next offset by {@code TOPIC-PARTITION}, for a
-     * source what its plugin says, by what it reads. Blocks.
+     * Returns the positions from which a connector resumes: for a sink the next offset by {@code
+     * TOPIC-PARTITION}, for a source the plugin's own offsets by source partition. Blocks.
      *
-     * @throws RefusedException nobody can tell now
+     * @throws RefusedException if the positions cannot be determined at present
      */
     public Map<String, String> positions(String name) {
         ConnectorDefinition definition = existing(metadata.image(), name);
@@ -435,7 +443,7 @@ public final class ConnectorRuntime implements AutoCloseable {
             return new TreeMap<>(services.positions().read(definition.tenant(), name));
         }
         if (!definition.paused() && sink.keepsPositions(group.settings().connector())) {
-            throw new RefusedException( // a look into the other system would fence its tasks
+            throw new RefusedException( // Querying the external system would fence the tasks.
                     Reason.NOT_READY,
                     "connector " + name + " does not know its positions yet: see its status");
         }
@@ -443,11 +451,11 @@ public final class ConnectorRuntime implements AutoCloseable {
     }
 
     /**
-     * Changes positions of a paused connector. Blocks.
+     * Changes the positions of a paused connector. Blocks.
      *
-     * @param positions those that change, as {@link #positions} names them; of a sink also {@code
-     *     earliest} and {@code latest}. Null: from the start
-     * @throws RefusedException it is not paused, or has no such position
+     * @param positions the positions to change, named as in {@link #positions}. A sink also accepts
+     *     {@code earliest} and {@code latest}. A null value resets a position to the start.
+     * @throws RefusedException if the connector is not paused or a position is invalid
      */
     public void moveTo(String name, Map<String, @Nullable String> positions) {
         running.whileIdle(
@@ -483,7 +491,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                 });
     }
 
-    /** Has its dead letters tried again; returns at once. */
+    /** Starts a replay of a connector's dead letters and returns immediately. */
     public void replay(String name) {
         existing(metadata.image(), name);
         running.replay(name);
@@ -507,12 +515,12 @@ public final class ConnectorRuntime implements AutoCloseable {
         return definition;
     }
 
-    /** Settings as they may be shown: without secrets. */
+    /** Returns a definition's settings with secrets masked. */
     public Map<String, String> shownSettings(ConnectorDefinition definition) {
         return catalog().shown(definition);
     }
 
-    /** How the connector of that name is. */
+    /** Returns the status of the named connector. */
     public ConnectorStatus status(String name) {
         ConnectorDefinition definition = existing(metadata.image(), name);
         ConnectorStatus status = running.status(name);
@@ -524,10 +532,10 @@ public final class ConnectorRuntime implements AutoCloseable {
         }
         return plugins.find(definition.plugin()) == null
                 ? ConnectorStatus.idle(State.UNASSIGNED, plugins.absenceOf(definition.plugin()))
-                : ConnectorStatus.idle(State.RETRYING, ""); // its tasks are about to begin
+                : ConnectorStatus.idle(State.RETRYING, ""); // Its tasks are about to start.
     }
 
-    /** All definitions, by name. */
+    /** Returns all definitions, sorted by name. */
     public List<ConnectorDefinition> all() {
         List<ConnectorDefinition> all = new ArrayList<>();
         metadata.image().connectors().values().forEach(all::add);
@@ -535,7 +543,7 @@ public final class ConnectorRuntime implements AutoCloseable {
         return all;
     }
 
-    /** Ends all tasks. */
+    /** Stops all tasks. */
     @Override
     public void close() {
         listening.close();

@@ -10,9 +10,9 @@ import io.mortise.spi.broker.Topics;
 import io.mortise.spi.runtime.Scheduler;
 
 /**
- * What connectors use of the broker.
+ * The broker services that connectors use.
  *
- * @param scheduler the broker's own: it outlives every plugin's
+ * @param scheduler the broker's scheduler, which outlives those of the plugins
  */
 public record ConnectorServices(
         Topics topics,
@@ -21,7 +21,7 @@ public record ConnectorServices(
         Transactions transactions,
         BrokerMetrics metrics,
         Formats formats) {
-    /** With the formats that the broker has itself; plugins add theirs. */
+    /** Creates the services with only the built-in formats. Plugins add theirs later. */
     public ConnectorServices(
             Topics topics,
             Scheduler scheduler,

@@ -7,14 +7,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * How a connector is, as shown to operators.
+ * The status of a connector, as shown to operators.
  *
- * @param state of the task that is worst off
- * @param attempts starts since the last success
- * @param lastError in plain words, empty if there was none
- * @param written records that the other system has, or that came from there, since the tasks began
- * @param rejected records that fit nowhere and were skipped, since the tasks began
- * @param lastRejected the newest of them, with the reason
+ * @param state the worst state among its tasks
+ * @param attempts the number of starts since the last success
+ * @param lastError a user-readable error, or empty if there was none
+ * @param written the number of records written to or imported from the external system since the
+ *     tasks started
+ * @param rejected the number of invalid records that were skipped since the tasks started
+ * @param lastRejected the most recent rejected records, each with its reason
  */
 public record ConnectorStatus(
         State state,
@@ -33,12 +34,12 @@ public record ConnectorStatus(
         tasks = List.copyOf(tasks);
     }
 
-    /** Of a connector without a task. */
+    /** Returns the status of a connector that has no tasks. */
     static ConnectorStatus idle(State state, String error) {
         return new ConnectorStatus(state, 0, error, 0, 0, List.of(), List.of(), List.of());
     }
 
-    /** Of one with at least one task. */
+    /** Combines the statuses of one or more tasks. */
     static ConnectorStatus of(List<TaskStatus> tasks) {
         TaskStatus worst =
                 Collections.max(
@@ -64,23 +65,23 @@ public record ConnectorStatus(
                 tasks);
     }
 
-    /** What it does now. */
+    /** The state of a connector or task. */
     public enum State {
-        /** Its plugin is not there or not started. */
+        /** The plugin is not installed or not started. */
         UNASSIGNED,
-        /** Kept, but told not to run. */
+        /** The connector is defined but paused. */
         PAUSED,
         RUNNING,
-        /** The other system is away: tried again after a pause. */
+        /** The external system is unavailable, and the task retries after a backoff. */
         RETRYING,
-        /** Needs an operator: mend and restart. */
+        /** An operator must correct the cause and restart the connector. */
         FAILED
     }
 
     /**
-     * One of its tasks; the members are those of the connector.
+     * The status of one task. The components have the same meaning as for the connector.
      *
-     * @param task counts from 0
+     * @param task the zero-based task index
      */
     public record TaskStatus(
             int task,
@@ -98,10 +99,10 @@ public record ConnectorStatus(
     }
 
     /**
-     * How far behind it is.
+     * The lag of a sink in one partition.
      *
-     * @param position the next offset that the other system does not have
-     * @param lag records from there to the end of what may be read
+     * @param position the next offset that the external system does not have
+     * @param lag the number of records between that position and the readable end of the log
      */
     public record PartitionLag(String topic, int partition, long position, long lag) {}
 }

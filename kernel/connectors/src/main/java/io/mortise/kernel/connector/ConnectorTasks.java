@@ -16,8 +16,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 
 /**
- * The tasks of a connector that run together, from their beginning to their end. Any thread, but
- * one at a time ends and restarts them.
+ * One generation of a connector's tasks, from start to stop. May be used from any thread, but only
+ * one thread at a time may stop or restart the tasks.
  */
 final class ConnectorTasks {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectorTasks.class);
@@ -29,9 +29,9 @@ final class ConnectorTasks {
     private final List<TaskRunner> runners = new CopyOnWriteArrayList<>();
 
     /**
-     * Begins them.
+     * Creates and starts the tasks.
      *
-     * @param maker gives the task of an index
+     * @param maker creates the task with a given index
      */
     ConnectorTasks(TaskGroup group, IntFunction<TaskRunner> maker) {
         this.group = group;
@@ -42,12 +42,12 @@ final class ConnectorTasks {
         runners.forEach(TaskRunner::start);
     }
 
-    /** Asks all to end; returns at once. */
+    /** Asks all tasks to stop and returns immediately. */
     void stop() {
         runners.forEach(runner -> runner.thread().stop());
     }
 
-    /** Ends all, and blocks until they have ended, or are given up. */
+    /** Stops all tasks, and blocks until they have ended or the timeout expires. */
     void end() {
         stop();
         awaitEnd(runners);
@@ -55,9 +55,10 @@ final class ConnectorTasks {
     }
 
     /**
-     * Ends one and begins it anew. Blocks.
+     * Restarts one task. Blocks.
      *
-     * @return false if it did not end: then all must begin anew, which fences it
+     * @return false if the old task did not stop; the caller must then restart all tasks to fence
+     *     it
      */
     boolean restart(int index) {
         TaskRunner old = runners.get(index);
@@ -75,7 +76,7 @@ final class ConnectorTasks {
         return runners.size();
     }
 
-    /** See {@link TaskRunner#replay}; one of them does it for all. */
+    /** See {@link TaskRunner#replay}. The first task replays for all. */
     void replay() {
         runners.getFirst().replay();
     }
@@ -89,13 +90,14 @@ final class ConnectorTasks {
             if (awaitEnd(stopped, STOP_TIMEOUT_NANOS)) {
                 return true;
             }
-            stopped.forEach(runner -> runner.thread().interrupt()); // before its classes go
+            // Before its classes are unloaded.
+            stopped.forEach(runner -> runner.thread().interrupt());
             if (awaitEnd(stopped, INTERRUPT_NANOS)) {
                 return true;
             }
             LOG.warn(
-                    "Connector {} did not end within {} s; what it still does is fenced by the"
-                            + " epoch of its next tasks.",
+                    "Connector {} did not stop within {} s; its old tasks are abandoned and will be"
+                            + " fenced by the epoch of the next ones.",
                     group.definition().name(),
                     TimeUnit.NANOSECONDS.toSeconds(STOP_TIMEOUT_NANOS + INTERRUPT_NANOS));
         } catch (InterruptedException e) {

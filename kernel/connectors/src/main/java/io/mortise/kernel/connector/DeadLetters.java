@@ -39,8 +39,8 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 
 /**
- * Keeps what the other system will not take in a topic that the connector's settings name, with the
- * headers that Kafka Connect gives such records (KIP-298).
+ * Writes rejected records to the connector's dead-letter topic, with the headers that Kafka Connect
+ * adds to such records (KIP-298).
  */
 final class DeadLetters {
     static final String TOPIC = ConnectorSettings.DEAD_LETTERS;
@@ -54,7 +54,7 @@ final class DeadLetters {
     private static final String CLASS = PREFIX + "class.name";
     private static final String WHY = PREFIX + "exception.message";
 
-    /** What stays of a letter that is rejected once more. */
+    /** The error headers that are preserved when a replayed dead letter is rejected again. */
     private static final Set<String> ORIGIN = Set.of(ORIGIN_TOPIC, ORIGIN_PARTITION, ORIGIN_OFFSET);
 
     private final ConnectorDefinition definition;
@@ -79,7 +79,7 @@ final class DeadLetters {
         this.connectorClass = connectorClass;
     }
 
-    /** Those of one of a connector's tasks; null if it keeps none. */
+    /** Returns the dead-letter writer of a task, or null if the connector has no such topic. */
     static @Nullable DeadLetters of(TaskGroup group, int task) {
         String name = topic(group.definition());
         return name == null
@@ -93,12 +93,12 @@ final class DeadLetters {
                         group.connector().getClass().getName());
     }
 
-    /** The name of their topic, or null if the connector keeps none. */
+    /** Returns the name of the dead-letter topic, or null if the connector has none. */
     static @Nullable String topic(ConnectorDefinition definition) {
         return definition.settings().get(TOPIC);
     }
 
-    /** What is wrong with the connector's dead letters. */
+    /** Returns the validation errors of the dead-letter setting. */
     static List<SettingFault> faults(ConnectorDefinition definition) {
         String name = topic(definition);
         if (name != null && definition.topics().contains(name)) {
@@ -106,13 +106,13 @@ final class DeadLetters {
         }
         return name == null || TopicNames.legal(name)
                 ? List.of()
-                : List.of(new SettingFault(TOPIC, "'" + name + "' is no name of a topic"));
+                : List.of(new SettingFault(TOPIC, "'" + name + "' is not a valid topic name"));
     }
 
     /**
-     * Their topic, made if it is not there.
+     * Returns the dead-letter topic, creating it if necessary.
      *
-     * @throws RefusedException it cannot be made (now)
+     * @throws RefusedException if the topic cannot be created at present
      */
     Topic topic() {
         Topic topic = topics.find(definition.tenant(), name);
@@ -132,9 +132,9 @@ final class DeadLetters {
     }
 
     /**
-     * Returns when the records are as durable as their topic asks.
+     * Writes dead letters and blocks until they meet the durability of their topic.
      *
-     * @throws RefusedException they are not, or some are not
+     * @throws RefusedException if any of them could not be written
      */
     void keep(Stage stage, List<RejectedRecord> records, long nowMillis) {
         Topic topic = topic();
@@ -200,7 +200,7 @@ final class DeadLetters {
         return bytes == null ? null : Unpooled.wrappedBuffer(bytes);
     }
 
-    /** One that was dead before keeps its first place. */
+    /** Returns a dead letter's headers. One that is rejected again keeps its original location. */
     private List<Header> headers(Stage stage, RejectedRecord rejected) {
         SinkRecord record = rejected.source();
         boolean again = record.topic().equals(name);
@@ -229,7 +229,7 @@ final class DeadLetters {
         return headers;
     }
 
-    /** A client's header must not mean anything in a batch of the broker's own. */
+    /** Escapes a client's header name that has a reserved meaning in broker-built batches. */
     private static String harmless(String header) {
         return header.startsWith(HeaderNames.RESERVED_PREFIX) ? "user." + header : header;
     }
@@ -238,7 +238,7 @@ final class DeadLetters {
         return new Header(header, value.getBytes(UTF_8));
     }
 
-    /** The topic whose record a dead letter is; null if it is none of this connector's. */
+    /** Returns the original topic of a dead letter, or null if it is not from this connector. */
     @Nullable String origin(List<Header> headers) {
         String origin = null;
         boolean ours = false;

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Whether a connector can run as it is defined. Any thread; blocks. */
+/** Validates connector definitions. Thread-safe; methods block. */
 final class DefinitionCheck {
     private final ConnectorSettings settings;
     private final Formats formats;
@@ -30,14 +30,14 @@ final class DefinitionCheck {
         this.formats = formats;
     }
 
-    /** A definition that has no fault. */
+    /** A definition that passed validation. */
     record Sound(Connector connector, ConnectorSettings.Checked settings) {}
 
     /**
-     * Checks one that is to be stored, also what its formats and transforms say. Later a format may
-     * be away for a while, which its tasks wait for.
+     * Validates a definition that is about to be stored, including its formats and transforms. A
+     * format that becomes unavailable later is not an error: the tasks wait for it.
      *
-     * @throws RefusedException it has faults, which are named
+     * @throws RefusedException if the definition is invalid, listing the errors
      */
     Sound requireNew(ConnectorPlugin plugin, ConnectorDefinition definition) {
         Sound sound = require(plugin, definition);
@@ -56,9 +56,9 @@ final class DefinitionCheck {
     }
 
     /**
-     * Checks it.
+     * Validates a definition, except for its formats and transforms.
      *
-     * @throws RefusedException it has faults, which are named
+     * @throws RefusedException if the definition is invalid, listing the errors
      */
     Sound require(ConnectorPlugin plugin, ConnectorDefinition definition) {
         return PluginCall.call(
@@ -75,7 +75,7 @@ final class DefinitionCheck {
                 });
     }
 
-    /** What is wrong with it; empty if nothing is. */
+    /** Returns the validation errors of a definition, or an empty list if it is valid. */
     List<SettingFault> faults(ConnectorPlugin plugin, ConnectorDefinition definition) {
         return PluginCall.call(
                 plugin.context(),
@@ -112,14 +112,15 @@ final class DefinitionCheck {
         return faults;
     }
 
-    /** It would be waited for for ever. */
+    /** Returns the error for an invalid topic name, for which a connector would wait forever. */
     private static String noTopic(String topic) {
         return "'"
                 + topic
-                + "' in topics is no topic, whose name is 1 to "
+                + "' in topics is not a valid topic name, which has 1 to "
                 + TopicNames.MAX_LENGTH
-                + " of [a-zA-Z0-9._-]; of an MQTT topic it is the first level; several are a list,"
-                + " or separated by commas. A sink selects further levels with topics.filter";
+                + " characters of [a-zA-Z0-9._-]. Give several topics as a list or separated by"
+                + " commas; for an MQTT topic, give the first level, and in a sink select further"
+                + " levels with topics.filter";
     }
 
     private static RefusedException refused(
@@ -134,7 +135,7 @@ final class DefinitionCheck {
                                 .collect(Collectors.joining("; ")));
     }
 
-    /** Plugins of 0.3 name the setting in the message. */
+    /** Formats an error. Plugins of 0.3 name the setting in the message itself. */
     private static String sentence(SettingFault fault) {
         return fault.setting().isEmpty()
                 ? fault.message()

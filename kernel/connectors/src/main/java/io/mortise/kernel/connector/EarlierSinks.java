@@ -20,9 +20,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A plugin that offers a {@link SinkConnectorProvider}, as one with a single connector. Its
- * settings are handed over as they were written, and it checks them itself: no default is filled
- * in.
+ * Adapts a {@link SinkConnectorProvider} to a provider with a single connector. The plugin receives
+ * its settings as written, without defaults, and validates them itself.
  */
 record EarlierSinks(SinkConnectorProvider provider)
         implements ConnectorProvider, SinkConnector, ConnectorSettings.AsWritten {
@@ -31,7 +30,9 @@ record EarlierSinks(SinkConnectorProvider provider)
         return List.of(this);
     }
 
-    /** A setting {@code type} is the plugin's. */
+    /**
+     * Returns the only connector. A {@code type} setting belongs to the plugin and selects nothing.
+     */
     @Override
     public Connector find(Map<String, String> settings) {
         return this;
@@ -44,7 +45,7 @@ record EarlierSinks(SinkConnectorProvider provider)
 
     @Override
     public String description() {
-        return "Carries records of topics to another system";
+        return "Writes records from topics to an external system";
     }
 
     @Override
@@ -74,7 +75,7 @@ record EarlierSinks(SinkConnectorProvider provider)
                         + " status");
     }
 
-    /** Its positions are in the other system's own transactions. */
+    /** These sinks store their positions in the transactions of the external system. */
     @Override
     public Guarantee guarantee(Settings settings) {
         return Guarantee.EXACTLY_ONCE;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What the runtime gives a task. */
+/** The runtime's implementation of {@link TaskContext}. */
 final class HostedTaskContext implements TaskContext {
     private final TaskGroup group;
     private final int index;
@@ -30,13 +30,13 @@ final class HostedTaskContext implements TaskContext {
         this.brokerId = brokerId;
     }
 
-    /** Notes the ids of the topics that the task reads from now on. */
+    /** Records the ids of the topics that the task reads from now on. */
     void reads(List<SinkReader> readers) {
         qualifiedTopics.clear();
         readers.forEach(reader -> qualify(reader.partition().topic()));
     }
 
-    /** Notes the id of one topic. */
+    /** Records the id of one topic. */
     void qualify(Topic topic) {
         qualifiedTopics.put(topic.name(), topic.name() + "@" + BrokerIdentity.shorten(topic.id()));
     }

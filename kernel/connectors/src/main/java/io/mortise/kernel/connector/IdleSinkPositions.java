@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
 /**
- * The positions of a sink without tasks, as people see and change them: the next offset by {@code
- * TOPIC-PARTITION}. Blocks.
+ * Reads and changes the positions of a sink that has no running tasks, in the form that operators
+ * use: the next offset by {@code TOPIC-PARTITION}. Methods block.
  */
 final class IdleSinkPositions {
     private static final String START = "earliest";
@@ -44,7 +44,9 @@ final class IdleSinkPositions {
     }
 
     /**
-     * @throws RefusedException nobody can tell now
+     * Returns the stored positions.
+     *
+     * @throws RefusedException if they cannot be determined at present
      */
     Map<String, String> read() {
         Map<SinkPartition, Long> positions =
@@ -52,7 +54,8 @@ final class IdleSinkPositions {
                         ? withTask((task, known) -> known)
                         : SinkPositions.offsets(new SinkPositions(group).read());
         Map<String, String> shown = new TreeMap<>();
-        for (SinkPartition partition : partitions()) { // not dead letters, nor topics of the past
+        for (SinkPartition partition : partitions()) {
+            // Omits dead letters and formerly selected topics.
             Long next = positions.get(partition);
             if (next != null) {
                 shown.put(text(partition), next.toString());
@@ -62,11 +65,12 @@ final class IdleSinkPositions {
     }
 
     /**
-     * Changes some.
+     * Changes the positions of the given partitions.
      *
-     * @param wanted an offset, {@code earliest} or {@code latest}; null is the same as {@code
+     * @param wanted an offset, {@code earliest} or {@code latest} for each; null means {@code
      *     earliest}
-     * @throws RefusedException there is no such partition or offset, or they cannot be changed
+     * @throws RefusedException if a partition or offset does not exist, or the positions cannot be
+     *     changed
      */
     void write(Map<String, @Nullable String> wanted) {
         Map<SinkPartition, Position> next = new HashMap<>();
@@ -117,9 +121,9 @@ final class IdleSinkPositions {
                 Reason.INVALID_REQUEST,
                 "'"
                         + name
-                        + "' is no partition that connector "
+                        + "' is not a partition that connector "
                         + definition.name()
-                        + " carries: write TOPIC-PARTITION, such as "
+                        + " reads: write TOPIC-PARTITION, such as "
                         + (carried.isEmpty() ? "orders" : carried.getFirst())
                         + "-0");
     }
@@ -139,11 +143,11 @@ final class IdleSinkPositions {
                 return offset;
             }
         } catch (NumberFormatException wrong) {
-            // told below, as an offset out of range is
+            // Reported below, like an offset that is out of range.
         }
         throw new RefusedException(
                 Reason.OFFSET_OUT_OF_RANGE,
-                "'%s' is no position of %s; allowed: %d to %d, %s, %s"
+                "'%s' is not a valid position of %s; allowed: %d to %d, %s, %s"
                         .formatted(wanted, name, first, end, START, END));
     }
 
@@ -151,7 +155,7 @@ final class IdleSinkPositions {
         return partition.topic() + "-" + partition.partition();
     }
 
-    /** What to do with a task that is connected. */
+    /** An action on a started task and the positions that it reported. */
     private interface Connected {
         Map<SinkPartition, Long> use(SinkTask task, Map<SinkPartition, Long> known)
                 throws Exception;

@@ -17,25 +17,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Calls a plugin once for somebody who waits, on a thread with the plugin's loader. */
+/** Makes a blocking call into a plugin, on a thread that has the plugin's class loader. */
 final class PluginCall {
     private static final long TIMEOUT_SECONDS = 30;
 
     private PluginCall() {}
 
     /**
-     * Blocks until the plugin has answered, half a minute at most.
+     * Calls the plugin and waits up to 30 seconds for the result.
      *
-     * @throws RefusedException it threw something, or took too long; in plain words
+     * @throws RefusedException if the call throws or times out, with a user-readable reason
      */
     static <T extends @Nullable Object> T call(TaskGroup group, Callable<T> call) {
         return call(group.plugin(), group.settings().redaction(), call);
     }
 
     /**
-     * The same before there are tasks.
+     * Calls a plugin for which no task group exists yet.
      *
-     * @param redaction of what it throws
+     * @param redaction removes secrets from error messages
      */
     static <T extends @Nullable Object> T call(
             PluginContext plugin, Redaction redaction, Callable<T> call) {
@@ -62,7 +62,7 @@ final class PluginCall {
             }
             throw new RefusedException(
                     Reason.NOT_READY,
-                    "the other system did not answer within " + TIMEOUT_SECONDS + " s");
+                    "the external system did not answer within " + TIMEOUT_SECONDS + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RefusedException(Reason.SHUTTING_DOWN, "interrupted");
@@ -83,7 +83,7 @@ final class PluginCall {
         return new RefusedException(reason, redaction.apply(message));
     }
 
-    /** Drivers say what they did, and their causes why it failed. */
+    /** Joins the messages of an exception and its causes, which often hold the real reason. */
     private static String said(@Nullable Throwable failed) {
         StringBuilder text = new StringBuilder();
         for (Throwable each = failed; each != null; each = each.getCause()) {

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Has the broker keep the positions of a sink's task while that goes on: one write at a time is
- * under way, and what moves meanwhile waits for the next. Used by the task's thread.
+ * Stores a sink task's positions in the broker asynchronously. One write is in flight at a time,
+ * and later updates wait for the next write. Confined to the task's thread.
  */
 final class PositionWriter {
     private static final Logger LOG = LoggerFactory.getLogger(PositionWriter.class);
@@ -31,7 +31,9 @@ final class PositionWriter {
     private boolean failing;
 
     /**
-     * @param epoch of the task
+     * Creates a writer.
+     *
+     * @param epoch the task's epoch
      */
     PositionWriter(SinkPositions positions, String connector, long epoch) {
         this.positions = positions;
@@ -39,15 +41,16 @@ final class PositionWriter {
         this.epoch = epoch;
     }
 
-    /** What lies below a position is safe in the other system. */
+    /** Records that the external system has durably stored all records before a position. */
     void moved(SinkPartition partition, Position next) {
         waiting.put(partition, next);
     }
 
     /**
-     * Writes what waits, unless a write is under way.
+     * Writes the pending positions, unless a write is in flight.
      *
-     * @throws RefusedException later tasks write them
+     * @throws RefusedException if a write failed permanently, for example because newer tasks have
+     *     fenced this one
      */
     void write() throws InterruptedException {
         if (writing.isDone()) {
@@ -63,8 +66,9 @@ final class PositionWriter {
     /**
      * Blocks until all positions are durable.
      *
-     * @return false: they cannot be written now, and wait
-     * @throws RefusedException later tasks write them
+     * @return false if they cannot be written now and remain pending
+     * @throws RefusedException if a write failed permanently, for example because newer tasks have
+     *     fenced this one
      */
     boolean finish() throws InterruptedException {
         conclude();
@@ -89,8 +93,8 @@ final class PositionWriter {
             if (!failing) {
                 failing = true;
                 LOG.warn(
-                        "Connector {}: its positions cannot be kept now, so a crash would have"
-                                + " records carried again: {}",
+                        "Connector {} cannot store its positions and will retry; a crash before"
+                                + " then would deliver records again: {}",
                         connector,
                         refused.refusal().message());
             }

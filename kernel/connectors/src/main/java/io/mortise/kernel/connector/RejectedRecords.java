@@ -15,11 +15,11 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Records that a task could not carry: counted, the newest shown, and kept as dead letters if the
- * connector is to. Written by the task's thread, read by any.
+ * Handles a task's rejected records: counts them, keeps the most recent for the status, and writes
+ * dead letters if configured. Written by the task's thread and readable from any thread.
  */
 final class RejectedRecords implements StagedRejections {
-    /** Offset of a record that is in no topic. */
+    /** The offset of a record that is not stored in any topic. */
     static final long NOWHERE = -1;
 
     private static final int SHOWN = 5;
@@ -31,7 +31,9 @@ final class RejectedRecords implements StagedRejections {
     private final ArrayDeque<String> newest = new ArrayDeque<>();
 
     /**
-     * @param letters null: the connector keeps none
+     * Creates the handler of one task.
+     *
+     * @param letters the dead-letter writer, or null if the connector has no dead-letter topic
      */
     RejectedRecords(@Nullable DeadLetters letters, TaskGroup group, TaskCounts counts) {
         this.letters = letters;

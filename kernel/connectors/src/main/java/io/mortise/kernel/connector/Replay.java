@@ -12,15 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Dead letters that are to be tried again: those that were there when it was asked for. What is
- * rejected once more lies behind them.
+ * A replay of the dead letters that existed when it was requested. Records that are rejected again
+ * are appended after that range and are not included.
  */
 final class Replay {
     private final List<Partition> partitions;
     private final List<Long> ends;
 
     /**
-     * @throws RefusedException the topic is not open now
+     * Captures the current end offsets of the dead-letter topic.
+     *
+     * @throws RefusedException if a partition is not open
      */
     Replay(Topic topic) {
         partitions = partitionsOf(topic);
@@ -51,9 +53,9 @@ final class Replay {
     }
 
     /**
-     * Whether all were tried.
+     * Returns true if all dead letters of this replay have been processed.
      *
-     * @param readers of the partitions, in their order
+     * @param readers the readers of {@link #partitions()}, in the same order
      */
     boolean over(List<SinkReader> readers) {
         for (int i = 0; i < ends.size(); i++) {

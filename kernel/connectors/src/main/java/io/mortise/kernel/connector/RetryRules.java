@@ -6,16 +6,18 @@ import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.spi.connector.Settings;
 
 /**
- * How often a task tries again while the other system is away.
+ * The retry policy of a task while the external system is unavailable.
  *
- * @param timeoutMillis from the first failure in a row on; below 0: for ever
- * @param longestPauseMillis between two attempts
+ * @param timeoutMillis how long to retry after the first consecutive failure; negative for no limit
+ * @param longestPauseMillis the maximum backoff between two attempts
  */
 record RetryRules(long timeoutMillis, long longestPauseMillis) {
     private static final long FIRST_PAUSE_MILLIS = 250;
 
     /**
-     * @param broker the settings that all connectors have
+     * Reads the policy from a connector's settings.
+     *
+     * @param broker the settings that are common to all connectors
      */
     static RetryRules of(Settings broker) {
         return new RetryRules(
@@ -24,10 +26,10 @@ record RetryRules(long timeoutMillis, long longestPauseMillis) {
     }
 
     /**
-     * The pause after so many failures in a row: twice as long each time, up to the longest. The
-     * latter half is left to chance, so that tasks which failed together do not come back together.
+     * Returns the backoff after a number of consecutive failures. It doubles up to the maximum, and
+     * jitter shortens it by up to half so that tasks which failed together do not retry together.
      *
-     * @param chance from 0 to below 1
+     * @param chance a random number from 0 (inclusive) to 1 (exclusive)
      */
     long pauseMillis(int failures, double chance) {
         long doubled = FIRST_PAUSE_MILLIS << Math.min(failures - 1, 30);

@@ -21,8 +21,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * The connectors that have tasks, by name. What begins and ends the tasks of one connector runs one
- * at a time and blocks; others go on meanwhile. Any thread.
+ * The connectors that have tasks, by name. Operations that start or stop tasks block and are
+ * serialized per connector; different connectors are independent. Thread-safe.
  */
 final class RunningConnectors implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningConnectors.class);
@@ -32,25 +32,27 @@ final class RunningConnectors implements AutoCloseable {
     private final Map<String, Slot> slots = new ConcurrentHashMap<>();
     private final AtomicLong lives = new AtomicLong();
 
-    /** Begins the tasks that a connector shall have. */
+    /** A factory for a connector's tasks. */
     interface Maker {
         /**
-         * @param anew ends them and asks again; returns at once
-         * @return null if it shall have none
-         * @throws RefusedException it cannot run as it is defined
+         * Starts the tasks of a connector.
+         *
+         * @param anew restarts all tasks asynchronously
+         * @return the tasks, or null if the connector should not run
+         * @throws RefusedException if the connector cannot run as defined
          */
         @Nullable ConnectorTasks tasks(String name, Runnable anew);
     }
 
-    /** The place of one connector, while there is something to say of it. */
+    /** The state of one connector, kept while it has tasks or an error. */
     private static final class Slot {
         private final ReentrantLock lock = new ReentrantLock();
         private volatile @Nullable ConnectorTasks tasks;
 
-        /** Why it has no tasks though it should, in plain words. */
+        /** A user-readable reason why the tasks could not be started, or null. */
         private volatile @Nullable String fault;
 
-        /** Counts the tasks that any connector had; under {@link #lock}. */
+        /** The generation of the tasks, unique across all connectors. Guarded by {@link #lock}. */
         private long life;
     }
 
@@ -59,15 +61,15 @@ final class RunningConnectors implements AutoCloseable {
         this.maker = maker;
     }
 
-    /** Ends the tasks of a connector and begins those that it shall have. */
+    /** Stops a connector's tasks and starts new ones if it should run. */
     void renew(String name) {
         within(name, slot -> renew(name, slot));
     }
 
     /**
-     * The same.
+     * Restarts a connector's tasks and then runs an action.
      *
-     * @param after runs before anything else becomes of the connector's tasks
+     * @param after runs before any other operation on the connector's tasks
      */
     void renew(String name, Runnable after) {
         within(
@@ -78,19 +80,20 @@ final class RunningConnectors implements AutoCloseable {
                 });
     }
 
-    /** Runs something while a connector that shall have no tasks has none. */
+    /** Runs an action under the connector's lock, after stopping its tasks if it was paused. */
     void whileIdle(String name, Runnable action) {
         within(
                 name,
                 slot -> {
                     if (slot.tasks != null) {
-                        renew(name, slot); // it was paused a moment ago, or it goes on
+                        // Stops a just-paused connector, or restarts a running one.
+                        renew(name, slot);
                     }
                     action.run();
                 });
     }
 
-    /** The same for several side by side. */
+    /** Restarts the tasks of several connectors in parallel. */
     void renew(Collection<String> names) {
         CompletableFuture<?>[] renewed =
                 names.stream()
@@ -135,7 +138,10 @@ final class RunningConnectors implements AutoCloseable {
         } catch (RefusedException refused) {
             fail(name, slot, refused.refusal().message());
         } catch (RuntimeException | LinkageError failed) {
-            LOG.error("Connector {}: its plugin failed.", name, failed);
+            LOG.error(
+                    "Connector {} cannot start because its plugin threw an exception.",
+                    name,
+                    failed);
             fail(name, slot, failed.toString());
         }
     }
@@ -145,7 +151,7 @@ final class RunningConnectors implements AutoCloseable {
         LOG.error("Connector {} is FAILED: {}", name, fault);
     }
 
-    /** Unless others have taken the place of the tasks that asked for it. */
+    /** Restarts a connector's tasks, unless the requesting generation was already replaced. */
     private void renewAfter(String name, long life) {
         within(
                 name,
@@ -157,9 +163,9 @@ final class RunningConnectors implements AutoCloseable {
     }
 
     /**
-     * Ends one task and begins it anew.
+     * Restarts one task.
      *
-     * @throws RefusedException there is no such task
+     * @throws RefusedException if there is no such task
      */
     void restart(String name, int task) {
         within(
@@ -180,7 +186,7 @@ final class RunningConnectors implements AutoCloseable {
     /**
      * See {@link TaskRunner#replay}.
      *
-     * @throws RefusedException there is no task
+     * @throws RefusedException if the connector has no tasks
      */
     void replay(String name) {
         Slot slot = slots.get(name);
@@ -192,7 +198,7 @@ final class RunningConnectors implements AutoCloseable {
         tasks.replay();
     }
 
-    /** How a connector is; null if it has no tasks and shall have none. */
+    /** Returns a connector's status, or null if it has neither tasks nor an error. */
     @Nullable ConnectorStatus status(String name) {
         Slot slot = slots.get(name);
         if (slot == null) {
@@ -206,12 +212,12 @@ final class RunningConnectors implements AutoCloseable {
         return tasks == null ? null : ConnectorStatus.of(tasks.status());
     }
 
-    /** Those that have tasks or a fault. */
+    /** Returns the names of the connectors that have tasks or an error. */
     List<String> names() {
         return List.copyOf(slots.keySet());
     }
 
-    /** How many have a task that needs an operator. */
+    /** Returns the number of failed connectors. */
     long failed() {
         return slots.keySet().stream()
                 .map(this::status)
@@ -219,7 +225,7 @@ final class RunningConnectors implements AutoCloseable {
                 .count();
     }
 
-    /** Ends all tasks; the maker makes no more. */
+    /** Stops all tasks. The caller must ensure that the factory creates no new ones. */
     @Override
     public void close() {
         renew(List.copyOf(slots.keySet()));

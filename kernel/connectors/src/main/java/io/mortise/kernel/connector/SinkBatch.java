@@ -8,12 +8,12 @@ import io.mortise.spi.record.Header;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Records that go to a sink together: so many at most, and not much more than so many bytes. */
+/** A batch of records for a sink, with a strict limit on records and a soft limit on bytes. */
 final class SinkBatch {
-    /** What a task holds of the log at once, beside what one read brings. */
+    /** The soft limit on a batch's size. The task also holds the result of one log read. */
     private static final long MAX_BYTES = 8 << 20;
 
-    /** Of the objects of a record. */
+    /** The estimated object overhead of a record or header. */
     private static final int RECORD_BYTES = 100;
 
     private final List<SinkRecord> records = new ArrayList<>();

@@ -24,9 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Where a sink goes on whose other system keeps no positions. Beside each are the id of its topic
- * and a leader epoch: a topic that is deleted and made again is carried from its start, and a log
- * that lost its end in a crash from there (KIP-320). Any thread.
+ * A sink's positions as stored in the broker, for external systems that do not store them. Each
+ * includes the topic id and a leader epoch, so that a recreated topic is read from its start and a
+ * log that was truncated by a crash is read from the truncation point (KIP-320). Thread-safe.
  */
 final class SinkPositions {
     private static final Logger LOG = LoggerFactory.getLogger(SinkPositions.class);
@@ -40,10 +40,10 @@ final class SinkPositions {
     }
 
     /**
-     * A position to keep.
+     * A position to store.
      *
-     * @param leaderEpoch under which there were records up to it
-     * @param commitOrder whether open transactions may have been passed over on the way to it
+     * @param leaderEpoch the leader epoch of the records before the position
+     * @param commitOrder true if open transactions may have been skipped before the position
      */
     record Position(LogPosition next, int leaderEpoch, boolean commitOrder) {
         Position(long offset, int leaderEpoch) {
@@ -51,7 +51,7 @@ final class SinkPositions {
         }
     }
 
-    /** The offsets at which these positions lie, as people see them. */
+    /** Converts positions to the plain offsets that operators see. */
     static Map<SinkPartition, Long> offsets(Map<SinkPartition, LogPosition> positions) {
         Map<SinkPartition, Long> offsets = new HashMap<>();
         positions.forEach((partition, position) -> offsets.put(partition, position.offset()));
@@ -59,9 +59,9 @@ final class SinkPositions {
     }
 
     /**
-     * The position of each partition that has one.
+     * Returns the position of each partition that has one.
      *
-     * @throws RefusedException they are not known now
+     * @throws RefusedException if the positions are unavailable
      */
     Map<SinkPartition, LogPosition> read() {
         Map<SinkPartition, LogPosition> positions = new HashMap<>();
@@ -70,10 +70,11 @@ final class SinkPositions {
     }
 
     /**
-     * Where a task goes on in its partitions. If it needs rising offsets and earlier ones did not,
-     * it goes back to what these passed over, and carries what lies between once more. Blocks.
+     * Returns the positions from which a task resumes. If the task needs offset order and its
+     * predecessors read in commit order, it rewinds to the first record that they skipped and
+     * delivers the records in between again. Blocks.
      *
-     * @throws RefusedException they are not known now
+     * @throws RefusedException if the positions are unavailable
      */
     Map<SinkPartition, LogPosition> resume(List<Partition> partitions, boolean byOffset)
             throws IOException {
@@ -103,7 +104,9 @@ final class SinkPositions {
     }
 
     /**
-     * @param fields offset, id of the topic, leader epoch; in commit order, {@link
+     * Parses one stored position into {@code positions}.
+     *
+     * @param fields the offset, topic id and leader epoch, followed in commit order by {@link
      *     LogPosition#within}
      */
     private void read(String name, String[] fields, Map<SinkPartition, Position> positions) {
@@ -121,12 +124,13 @@ final class SinkPositions {
         if (partition != null) {
             long end = partition.endOffsetOf(leaderEpoch).endOffset();
             if (end >= 0 && end <= next) {
-                within = LogPosition.OUTSIDE; // its marker is gone
+                within = LogPosition.OUTSIDE; // The commit marker was truncated.
             }
             if (end >= 0 && end < next) {
                 LOG.warn(
-                        "Connector {}: {} lost its records {} to {} in a crash; they had been"
-                                + " carried, and others have their place",
+                        "Connector {}: partition {} lost records {} to {} in a crash after they"
+                            + " were exported; the new records at these offsets will be exported"
+                            + " too",
                         definition.name(),
                         name,
                         end,
@@ -140,11 +144,12 @@ final class SinkPositions {
     }
 
     /**
-     * For a sink whose other system keeps the positions, and so knows topics by name only: notes
-     * which topics they belong to. Completes when that is durable.
+     * Checks and records the topic ids for a sink whose external system stores the positions and
+     * knows topics only by name. The stage completes when the ids are durable.
      *
-     * @param theirs the next offsets as the other system has them
-     * @throws RefusedException one belongs to a deleted topic: going on there would skip records
+     * @param theirs the next offsets according to the external system
+     * @throws RefusedException if a position belongs to a deleted topic, so that resuming from it
+     *     would skip records
      */
     CompletionStage<Void> requireSameTopics(
             List<Partition> partitions, Map<SinkPartition, Long> theirs)
@@ -172,9 +177,9 @@ final class SinkPositions {
                         Reason.OFFSET_OUT_OF_RANGE,
                         "topic "
                                 + name.topic()
-                                + " was deleted and made again, and the other system has the"
-                                + " positions of the old one. Pause the connector and change its"
-                                + " positions, or remove them in the other system");
+                                + " was deleted and recreated, but the external system has the"
+                                + " positions of the old topic. Pause the connector and change its"
+                                + " positions, or remove them in the external system");
             }
             fresh.put(name, new Position(next, partition.leaderEpoch()));
         }
@@ -182,8 +187,8 @@ final class SinkPositions {
     }
 
     /**
-     * Notes the topics that the other system's positions belong to. Like those positions, the notes
-     * outlive the connector.
+     * Records the topics to which the external system's positions belong. Like those positions,
+     * these entries outlive the connector.
      */
     CompletionStage<Void> noteTopics(Map<SinkPartition, Position> positions)
             throws InterruptedException {
@@ -199,9 +204,10 @@ final class SinkPositions {
     }
 
     /**
-     * Completes when they are durable, or fails with a {@link RefusedException}.
+     * Stores positions. The stage completes when they are durable, or fails with a {@link
+     * RefusedException}.
      *
-     * @param epoch of the task that writes them
+     * @param epoch the epoch of the writing task
      */
     CompletionStage<Void> write(long epoch, Map<SinkPartition, Position> positions) {
         return write(definition.name(), epoch, positions);

@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** What others may know and want of a sink's task while it works. Any thread. */
+/**
+ * The progress and pending replay request of a sink task, shared with other threads. Thread-safe.
+ */
 final class SinkProgress {
     private final RejectedRecords rejected;
     private final TaskCounts counts;
@@ -27,7 +29,7 @@ final class SinkProgress {
         return counts;
     }
 
-    /** Of the partitions that the task carries, as far as it came. */
+    /** Returns the readers of the task's partitions. */
     List<SinkReader> readers() {
         return readers;
     }
@@ -36,7 +38,7 @@ final class SinkProgress {
         readers = List.copyOf(now);
     }
 
-    /** Records that the other system does not have yet. */
+    /** Returns the number of records that the external system does not have yet. */
     long lag() {
         long lag = 0;
         for (SinkReader reader : readers) {
@@ -45,7 +47,7 @@ final class SinkProgress {
         return lag;
     }
 
-    /** Dead letters that are to be tried again; null if none are. */
+    /** Returns the requested dead-letter replay, or null if there is none. */
     @Nullable Replay replay() {
         return replay.get();
     }
@@ -54,7 +56,7 @@ final class SinkProgress {
         replay.set(wanted);
     }
 
-    /** Unless another one has been asked for. */
+    /** Clears a finished replay, unless a newer one has been requested. */
     void replayed(Replay done) {
         replay.compareAndSet(done, null);
     }

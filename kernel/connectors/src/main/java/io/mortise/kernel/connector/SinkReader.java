@@ -36,8 +36,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Reads one partition for a sink, decoded. What one read brings beyond a full batch waits for the
- * next one. Blocks: for virtual threads. One thread at a time; any may ask how far it is.
+ * Reads and decodes one partition for a sink. Records that do not fit into a batch are buffered for
+ * the next. Methods block and are meant for virtual threads. Used by one thread at a time, but any
+ * thread may query the position and lag.
  */
 final class SinkReader {
     private static final Logger LOG = LoggerFactory.getLogger(SinkReader.class);
@@ -54,26 +55,31 @@ final class SinkReader {
     private final SinkPartition name;
     private final @Nullable SinkSelection selection;
 
-    /** Read, and not in a batch yet; from {@link #taken} on. */
+    /** The decoded records. Those from index {@link #taken} on are not in a batch yet. */
     private final List<SinkRecord> waiting = new ArrayList<>();
 
     private int taken;
     private long waitingBytes;
 
-    /** Of the records of transactions that were read and are not safe: their markers, by offset. */
+    /**
+     * The commit marker offset of each transactional record that was read but is not yet durable in
+     * the external system, by record offset.
+     */
     private final Map<Long, Long> markers = new LinkedHashMap<>();
 
-    /** The offset of the last record that was in a batch; -1 once all of them are safe. */
+    /** The offset of the last record passed to the task, or -1 if all such records are durable. */
     private long lastHanded = -1;
 
     private volatile LogPosition safe;
 
-    /** Where it began: of a transaction that reaches further back, no hold knew. */
+    /** The first needed offset at creation. No retention hold covered earlier records. */
     private final long began;
 
     /**
+     * Creates a reader without a topic filter.
+     *
      * @param byOffset see {@link io.mortise.spi.connector.SinkConnector#needsOffsetOrder}
-     * @param letters whose the partition's records are; null if they are no dead letters
+     * @param letters the connector's dead letters if the partition holds them, otherwise null
      */
     SinkReader(
             Partition partition,
@@ -111,32 +117,32 @@ final class SinkReader {
         return partition;
     }
 
-    /** What comes before is in the other system, or nothing for it to have. */
+    /** Returns the position before which all records are durable in the target or were skipped. */
     LogPosition position() {
         return safe;
     }
 
-    /** The first offset that may still be needed. */
+    /** Returns the first offset that may still be needed. */
     long neededFrom() {
         return Math.min(safe.recordOffset(), log.neededFrom());
     }
 
-    /** Under which there were records up to the position. */
+    /** Returns the leader epoch of the records before the position. */
     int leaderEpoch() {
         return log.leaderEpoch();
     }
 
-    /** Records between the position and what may be read. */
+    /** Returns the number of records between the position and the readable end of the log. */
     long lag() {
         return Math.max(0, log.end() - safe.recordOffset());
     }
 
     /**
-     * Adds records until the batch is full, or what one read brought, about a mebibyte, is over;
-     * adds nothing at the end of the log.
+     * Adds records until the batch is full or the result of one read, up to about 1 MiB, is used
+     * up. Adds nothing at the end of the log.
      *
-     * @return whether there may be more
-     * @throws ReadRefusedException the partition cannot be read now
+     * @return true if there may be more records
+     * @throws ReadRefusedException if the partition cannot be read at present
      */
     boolean take(SinkBatch batch) throws ReadRefusedException, IOException {
         if (needsRead()) {
@@ -191,13 +197,16 @@ final class SinkReader {
         }
     }
 
-    /** The other system has all that was handed over. */
+    /** Records that the external system has durably stored all records passed to the task. */
     void allSafe() {
         lastHanded = -1;
         safeBefore(taken == waiting.size() ? log.position() : before(waiting.get(taken).offset()));
     }
 
-    /** It has what was handed over up to the record at {@code next - 1}. */
+    /**
+     * Records that the external system has durably stored the records passed to the task up to and
+     * including offset {@code next - 1}.
+     */
     void safeUpTo(long next) {
         Long marker = markers.get(next - 1);
         LogPosition behind = marker == null ? LogPosition.at(next) : new LogPosition(marker, next);
@@ -225,7 +234,10 @@ final class SinkReader {
         return LogPosition.before(offset, markers.getOrDefault(offset, offset));
     }
 
-    /** Whether all that was handed over is safe: then what the log holds for nobody is passed. */
+    /**
+     * Returns true if all records passed to the task are durable, so that the position may advance
+     * past skipped records.
+     */
     boolean settled() {
         return lastHanded < 0;
     }
@@ -233,14 +245,14 @@ final class SinkReader {
     private void lost(long from, long to) {
         if (to > partition.logStartOffset()) {
             LOG.warn(
-                    "{}: records {} to {} are damaged and are not carried",
+                    "{}: records {} to {} are damaged, so the sink skips them",
                     partition.logId(),
                     from,
                     to - 1);
-        } else if (from < began) { // what else retention takes is said by who holds it
+        } else if (from < began) { // The retention hold reports other losses.
             LOG.warn(
-                    "{}: a transaction's records among {} to {} went by retention before they were"
-                            + " carried",
+                    "{}: retention deleted records of a transaction between offsets {} and {}"
+                            + " before the sink exported them",
                     partition.logId(),
                     from,
                     to - 1);
@@ -268,7 +280,7 @@ final class SinkReader {
         }
     }
 
-    /** The records of a batch: arrays are cut out of one faster than out of memory elsewhere. */
+    /** Copies a batch's records to the heap, from which arrays are extracted faster. */
     private static ByteBuf onHeap(ByteBuf bytes, int index) {
         int length = BatchFormat.sizeBytes(bytes, index) - BatchFormat.HEADER_BYTES;
         return ByteBufAllocator.DEFAULT
@@ -349,7 +361,7 @@ final class SinkReader {
                 + why;
     }
 
-    /** The partition cannot be read now. */
+    /** Thrown if the partition cannot be read at present. */
     static final class ReadRefusedException extends RetriableException {
         private static final long serialVersionUID = 1L;
 

@@ -32,8 +32,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a sink's task reads while it is connected: partitions in turn, in batches. What the other
- * system does not have is held against retention. Used by the task's thread.
+ * Reads the partitions of a connected sink task round robin and forms batches. Records that the
+ * external system does not have yet are covered by retention holds. Confined to the task's thread.
  */
 final class SinkReaders implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SinkReaders.class);
@@ -53,7 +53,7 @@ final class SinkReaders implements AutoCloseable {
     private final long lingerNanos;
     private final List<SinkReader> readers = new ArrayList<>();
 
-    /** In the order of {@link #readers}. */
+    /** The retention holds, in the order of {@link #readers}. */
     private final List<RetentionHold> holds = new ArrayList<>();
 
     private final List<Registration> registrations = new ArrayList<>();
@@ -61,13 +61,15 @@ final class SinkReaders implements AutoCloseable {
     /** One for each topic if partitions are merged, otherwise one for each partition. */
     private final List<PartitionMerge> turns = new ArrayList<>();
 
-    /** Whose turn it is. */
+    /** The index in {@link #turns} that is read next. */
     private int next;
 
     /**
-     * @param thread woken when there is more to read
-     * @param keptHere whether the broker keeps the positions
-     * @param byOffset whether offsets have to rise
+     * Creates an empty set of readers.
+     *
+     * @param thread woken when new records are available
+     * @param keptHere true if the broker stores the positions
+     * @param byOffset true if records must be delivered in offset order
      */
     SinkReaders(TaskGroup group, TaskThread thread, boolean keptHere, boolean byOffset) {
         this.group = group;
@@ -84,11 +86,11 @@ final class SinkReaders implements AutoCloseable {
     }
 
     /**
-     * Begins to read partitions.
+     * Starts reading the given partitions.
      *
-     * @param positions where each goes on; from the start where there is none
-     * @param of whose dead letters these are; null if they are none
-     * @throws RefusedException a position is beyond the end
+     * @param positions the positions to resume from; a partition without one is read from its start
+     * @param of the connector's dead letters if the partitions hold them, otherwise null
+     * @throws RefusedException if a position from the external system is beyond the end of its log
      */
     List<SinkReader> add(
             List<Partition> partitions,
@@ -137,15 +139,16 @@ final class SinkReaders implements AutoCloseable {
         if (wanted > end && !keptHere) {
             throw new RefusedException(
                     Reason.OFFSET_OUT_OF_RANGE,
-                    "%s-%d ends at offset %d, but the other system says that the next is %d"
+                    "%s-%d ends at offset %d, but the external system expects offset %d next"
                                     .formatted(name.topic(), name.partition(), end, wanted)
-                            + ": is this another broker, or was the topic deleted and made again?"
+                            + ": is this another broker, or was the topic deleted and recreated?"
                             + " Pause the connector and change its positions, or remove them in the"
-                            + " other system");
+                            + " external system");
         }
         if (wanted > end) {
             LOG.warn(
-                    "Connector {}: {} lost records {} to {}, which had been carried, in a crash",
+                    "Connector {}: {} lost records {} to {} in a crash after they were exported;"
+                            + " resuming at the end of the log",
                     group.definition().name(),
                     partition.logId(),
                     end,
@@ -154,8 +157,8 @@ final class SinkReaders implements AutoCloseable {
         }
         if (wanted < first) {
             LOG.warn(
-                    "Connector {}: {} begins at offset {}, so records {} to {} are gone by"
-                            + " retention and never arrive",
+                    "Connector {}: {} begins at offset {}, so records {} to {} were deleted by"
+                            + " retention and will not be exported",
                     group.definition().name(),
                     partition.logId(),
                     first,
@@ -167,7 +170,8 @@ final class SinkReaders implements AutoCloseable {
 
     private CompletionStage<Void> overtaken(Partition partition, long from, long to) {
         LOG.warn(
-                "Connector {}: records {} to {} of {} went by retention before they were carried",
+                "Connector {}: records {} to {} of {} were deleted by retention before they were"
+                        + " exported",
                 group.definition().name(),
                 from,
                 to - 1,
@@ -180,12 +184,12 @@ final class SinkReaders implements AutoCloseable {
         next = Math.floorMod(turn, turns.size());
     }
 
-    /** All, in the order in which they were added. */
+    /** Returns all readers in the order in which they were added. */
     List<SinkReader> all() {
         return readers;
     }
 
-    /** Reads a batch; waits for more if there is something and the connector is to. */
+    /** Reads a batch. If it is neither empty nor full, waits up to the linger time for more. */
     SinkBatch gather() throws RetriableException, IOException {
         SinkBatch batch = new SinkBatch(mostRecords);
         fill(batch);
@@ -201,7 +205,7 @@ final class SinkReaders implements AutoCloseable {
         return batch;
     }
 
-    /** Each partition in its turn, a read at a time. */
+    /** Fills a batch from the partitions round robin, one read at a time. */
     private void fill(SinkBatch batch) throws RetriableException, IOException {
         thread.drainWakes();
         int atEnd = 0;
@@ -214,10 +218,11 @@ final class SinkReaders implements AutoCloseable {
     }
 
     /**
-     * Notes what is safe in the other system.
+     * Advances the positions past the records that are durable in the external system.
      *
-     * @param safe the next offset by partition; null: all that was handed over
-     * @return positions that moved
+     * @param safe the next offset by partition, or null if all records passed to the task are
+     *     durable
+     * @return the positions that changed
      */
     Map<SinkPartition, Position> settle(@Nullable Map<SinkPartition, Long> safe) {
         Map<SinkPartition, Position> moved = new HashMap<>();
@@ -239,7 +244,7 @@ final class SinkReaders implements AutoCloseable {
         return moved;
     }
 
-    /** Whether the other system has all that was handed over. */
+    /** Returns true if all records passed to the task are durable in the external system. */
     boolean settled() {
         return readers.stream().allMatch(SinkReader::settled);
     }

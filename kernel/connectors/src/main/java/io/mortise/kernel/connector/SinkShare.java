@@ -9,19 +9,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The partitions of a sink that one of its tasks carries. A partition belongs to the same task
- * however many come: a topic that grows brings new ones and moves none.
+ * The partitions assigned to one task of a sink. The assignment is stable: adding partitions to a
+ * topic moves none of the existing ones.
  *
- * @param index of the task
- * @param count of tasks
- * @param wholeTopics whether all partitions of a topic belong to one task
+ * @param index the task's index
+ * @param count the number of tasks
+ * @param wholeTopics true if all partitions of a topic belong to one task
  */
 record SinkShare(SinkTopics topics, int index, int count, boolean wholeTopics) {
     /**
-     * Partitions that there are now.
+     * The assigned partitions that are currently open.
      *
-     * @param opening whether others of the same topics are about to be there
-     * @param lacking topics that do not exist; empty if all do
+     * @param opening true if further assigned partitions are not open yet
+     * @param lacking a description of the missing topics, or empty if all exist
      */
     record Found(List<Partition> partitions, boolean opening, String lacking) {}
 

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * The topics that a sink reads: those of its list, or those whose whole name matches {@code
- * topics.regex}. The latter never include internal topics or the sink's dead letters. Any thread.
+ * The topics that a sink reads: those in its list, or those whose whole name matches {@code
+ * topics.regex}. The pattern never selects internal topics or the sink's dead-letter topic.
+ * Thread-safe.
  */
 final class SinkTopics {
     private final ConnectorDefinition definition;
@@ -25,7 +26,9 @@ final class SinkTopics {
     private final @Nullable Pattern pattern;
 
     /**
-     * @param broker the broker's settings of the sink, without {@link #faults}
+     * Creates the topic selection of a sink.
+     *
+     * @param broker the sink's common settings, which must have no {@link #faults}
      */
     SinkTopics(ConnectorDefinition definition, Settings broker, Topics topics) {
         this.definition = definition;
@@ -47,14 +50,14 @@ final class SinkTopics {
         }
         try {
             return definition.topics().contains(topic.name())
-                    || regex.contains("${") // a reference, which may stand for anything
+                    || regex.contains("${") // A reference may resolve to any pattern.
                     || Pattern.matches(regex, topic.name());
         } catch (PatternSyntaxException e) {
             return false;
         }
     }
 
-    /** What is wrong with the way a sink selects its topics. */
+    /** Returns the validation errors of a sink's topic selection. */
     static List<SettingFault> faults(ConnectorDefinition definition, Settings broker) {
         String regex = regex(broker);
         if (regex.isEmpty()) {
@@ -77,11 +80,11 @@ final class SinkTopics {
             return List.of(
                     new SettingFault(
                             ConnectorSettings.TOPICS_REGEX,
-                            "is no regular expression: " + e.getDescription()));
+                            "is not a valid regular expression: " + e.getDescription()));
         }
     }
 
-    /** Their names now, in a stable order. Listed ones need not exist. */
+    /** Returns the current topic names in a stable order. Listed topics need not exist. */
     List<String> names() {
         return pattern == null
                 ? definition.topics().stream().distinct().toList()
@@ -93,20 +96,21 @@ final class SinkTopics {
                         .toList();
     }
 
-    /** Whether the list or the expression has that name. */
+    /** Returns true if the list or the pattern selects a topic name. */
     boolean selects(String name) {
         return pattern == null
                 ? definition.topics().contains(name)
                 : pattern.matcher(name).matches() && !name.equals(DeadLetters.topic(definition));
     }
 
-    /** The topic of that name, or null. */
+    /** Returns the named topic, or null if it does not exist. */
     @Nullable Topic find(String name) {
         return topics.find(definition.tenant(), name);
     }
 
     /**
-     * The task that carries partition 0 of a topic; it stays the same as other topics come and go.
+     * Returns the task for partition 0 of a topic. Creating or deleting other topics does not
+     * change it.
      */
     int firstTask(String name, int tasks) {
         return Math.floorMod(

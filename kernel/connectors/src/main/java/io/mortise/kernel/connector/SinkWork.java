@@ -29,8 +29,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the thread of a sink's task does: reads what is committed, hands it over in batches, and
- * goes on behind what is safe. Where the other system keeps no positions, the broker does.
+ * The main loop of a sink task: reads committed records, passes them to the plugin in batches, and
+ * advances the positions past the durable ones. The broker stores the positions unless the external
+ * system does.
  */
 final class SinkWork implements TaskThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(SinkWork.class);
@@ -47,7 +48,7 @@ final class SinkWork implements TaskThread.Work {
     private final SinkConversion conversion;
     private final SinkShare share;
 
-    /** Null: the other system keeps them. */
+    /** The positions in the broker, or null if the external system stores them. */
     private final @Nullable SinkPositions kept;
 
     private final @Nullable PositionWriter keeper;
@@ -57,7 +58,10 @@ final class SinkWork implements TaskThread.Work {
 
     private SinkReaders readers;
 
-    /** Handed over by a call that failed: only the positions will tell what became of them. */
+    /**
+     * The records of the current or failed call. After a failure, only the positions show which of
+     * them were written.
+     */
     private List<SinkRecord> inDoubt = List.of();
 
     private long lookedNanos;
@@ -107,7 +111,7 @@ final class SinkWork implements TaskThread.Work {
             }
             thread.lacks(found.lacking());
             if (!found.opening() && found.lacking().isEmpty()) {
-                thread.running(); // there are more tasks than partitions
+                thread.running(); // There are more tasks than partitions.
             } else {
                 thread.waiting();
             }
@@ -176,7 +180,9 @@ final class SinkWork implements TaskThread.Work {
         }
     }
 
-    /** Moves the other system's positions past the letters that the task did not receive. */
+    /**
+     * Moves the external system's positions past the dead letters that the task did not receive.
+     */
     private void storePositions(List<SinkReader> dead) throws Exception {
         Map<SinkPartition, Long> next = new HashMap<>();
         dead.forEach(reader -> next.put(reader.name(), reader.position().offset()));
@@ -195,7 +201,7 @@ final class SinkWork implements TaskThread.Work {
         return thread.call(() -> superseded.reject(records, letters, progress.rejected()));
     }
 
-    /** Connects, and finds where to go on. */
+    /** Starts the plugin's task and returns the positions to resume from. */
     private Map<SinkPartition, LogPosition> begin(List<Partition> partitions) throws Exception {
         List<SinkPartition> names =
                 partitions.stream()
@@ -216,7 +222,7 @@ final class SinkWork implements TaskThread.Work {
         return positions;
     }
 
-    /** Whether there are no more partitions to carry than these; looks now and then. */
+    /** Returns true if the task's partitions are unchanged. Checks at most once per second. */
     private boolean isAll(List<Partition> partitions) {
         long now = context.plugin().clock().nanoTime();
         if (now - lookedNanos < TimeUnit.MILLISECONDS.toNanos(LOOK_AGAIN_MILLIS)) {
@@ -226,7 +232,7 @@ final class SinkWork implements TaskThread.Work {
         return share.look().partitions().equals(partitions);
     }
 
-    /** Carries what there is, up to a batch; false if there was nothing. */
+    /** Writes and flushes up to one batch. Returns false if there was no progress. */
     private boolean step(boolean replaying) throws Exception {
         List<SinkRecord> records = readers.gather().records();
         if (!records.isEmpty()) {
@@ -276,7 +282,7 @@ final class SinkWork implements TaskThread.Work {
                             + stopped.offset()
                             + ": "
                             + e.rejected().why()
-                            + " (errors.tolerance is none; correct what is wrong, then restart the"
+                            + " (errors.tolerance is none; correct the cause, then restart the"
                             + " connector)");
         }
     }
@@ -301,10 +307,10 @@ final class SinkWork implements TaskThread.Work {
     }
 
     /**
-     * Notes what is safe.
+     * Advances the positions past the durable records.
      *
-     * @param safe as {@link SinkTask#flush} answers it
-     * @return whether there is more than before
+     * @param safe the result of {@link SinkTask#flush}
+     * @return true if a position advanced
      */
     private boolean settle(@Nullable Map<SinkPartition, Long> safe) throws Exception {
         Map<SinkPartition, Position> moved = readers.settle(safe);
@@ -316,7 +322,7 @@ final class SinkWork implements TaskThread.Work {
         return !moved.isEmpty();
     }
 
-    /** Counts what a call that failed had written all the same. */
+    /** Counts the records that a failed call wrote before it failed. */
     private void count(Map<SinkPartition, Long> positions) {
         accounting.stored(
                 inDoubt.stream()
@@ -325,13 +331,19 @@ final class SinkWork implements TaskThread.Work {
         inDoubt = List.of();
     }
 
-    /** The task has failed in the midst of records: the status is to say how many it wrote. */
+    /**
+     * Queries the positions after a failure within a batch, so that the status shows how many
+     * records were written.
+     */
     private void lookHowFar(List<Partition> partitions) {
         try {
             task.stop();
             readers.settle(SinkPositions.offsets(begin(partitions)));
         } catch (Exception e) {
-            LOG.debug("Connector {}: nobody knows how far it came", definition.name(), e);
+            LOG.debug(
+                    "Connector {}: cannot determine how many records the failed task wrote",
+                    definition.name(),
+                    e);
         }
     }
 }

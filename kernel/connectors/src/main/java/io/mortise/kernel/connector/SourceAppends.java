@@ -28,8 +28,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Appends records in batches, in their order in each partition. Their headers are data, whatever
- * their names. Used by the task's thread, which waits where a log is full.
+ * Appends a source's records in batches, preserving their order within each partition. Headers are
+ * treated as plain data regardless of their names. Confined to the task's thread, which blocks
+ * under backpressure.
  */
 final class SourceAppends implements AutoCloseable {
     private static final int FULL_BYTES = 256 * 1024;
@@ -48,7 +49,9 @@ final class SourceAppends implements AutoCloseable {
     }
 
     /**
-     * @param transaction that they belong to; null: none
+     * Creates an appender.
+     *
+     * @param transaction the transaction of the records, or null if there is none
      */
     SourceAppends(@Nullable Transaction transaction, long nowMillis) {
         this.transaction = transaction;
@@ -85,7 +88,7 @@ final class SourceAppends implements AutoCloseable {
                 record.headers().size());
     }
 
-    /** Returns when all are as durable as their topics ask. */
+    /** Appends the open batches and blocks until all records meet their topics' durability. */
     AppendedOffsets finish() throws InterruptedException {
         for (Partition to : List.copyOf(open.keySet())) {
             append(to, open.get(to));
@@ -137,7 +140,10 @@ final class SourceAppends implements AutoCloseable {
         return result.refusal();
     }
 
-    /** A transaction that was ended for us, or a log that moved, is no fault of the records. */
+    /**
+     * Converts a refusal to an exception. A fenced or ended transaction and a leadership change are
+     * made retriable, because the records did not cause them.
+     */
     private static RefusedException refused(Refusal refusal) {
         boolean ended =
                 refusal.reason() == Reason.FENCED_PRODUCER

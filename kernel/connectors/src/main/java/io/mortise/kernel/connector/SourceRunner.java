@@ -46,7 +46,7 @@ final class SourceRunner implements TaskRunner {
                 Reason.UNSUPPORTED,
                 "connector "
                         + group.definition().name()
-                        + " is a source: what it could not bring is not tried again");
+                        + " is a source, and only sinks can replay dead letters");
     }
 
     @Override

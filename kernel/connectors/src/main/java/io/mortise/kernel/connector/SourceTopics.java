@@ -25,8 +25,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Finds the partition of each record that a source brings, and creates topics as for everybody who
- * publishes. Used by the task's thread.
+ * Selects the partition for each record of a source, and creates missing topics as for any
+ * publisher. Confined to the task's thread.
  */
 final class SourceTopics {
     private static final String ANY_END = "*";
@@ -36,13 +36,13 @@ final class SourceTopics {
     private final List<String> allowed;
     private final Function<String, Map<String, String>> configs;
 
-    /** The one that was found last. */
+    /** The most recently used topic. */
     private @Nullable Topic last;
 
-    /** Where its records without a key go. */
+    /** The partition of that topic for records without a key. */
     private int keyless;
 
-    /** A record that no partition can take. */
+    /** Thrown if a record cannot be written to any partition. */
     static final class MisfitException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -52,8 +52,11 @@ final class SourceTopics {
     }
 
     /**
-     * @param allowed names, and beginnings of names that end with {@code *}; empty: any
-     * @param configs how the connector wants a topic of that name; see {@link
+     * Creates the partition selector of a task.
+     *
+     * @param allowed the permitted topic names, or prefixes followed by {@code *}; empty permits
+     *     all
+     * @param configs returns the connector's configuration for a new topic; see {@link
      *     io.mortise.spi.connector.SourceConnector#topicConfig}
      */
     SourceTopics(
@@ -67,23 +70,23 @@ final class SourceTopics {
         this.configs = configs;
     }
 
-    /** Whether that may be among a source's topics. */
+    /** Returns true if a name or prefix pattern is valid in a source's topic list. */
     static boolean legal(String name) {
         return name.equals(ANY_END)
                 || TopicNames.legal(
                         name.endsWith(ANY_END) ? name.substring(0, name.length() - 1) : name);
     }
 
-    /** Topics may have been deleted or changed since. */
+    /** Clears the cached topic, which may have been deleted or changed. */
     void lookAgain() {
         last = null;
     }
 
     /**
-     * Where a record goes.
+     * Returns the partition for a record.
      *
-     * @throws MisfitException nowhere
-     * @throws RefusedException that cannot be said now
+     * @throws MisfitException if no partition can accept the record
+     * @throws RefusedException if the partition cannot be determined at present
      */
     TransactionalPartition place(SourceRecord record) throws MisfitException, InterruptedException {
         Topic topic = last;
@@ -94,7 +97,7 @@ final class SourceTopics {
         }
         int index = index(record, topic);
         if (topic.partition(index) == null) {
-            TaskGroup.await(topic.opened()); // somebody else may just have made it
+            TaskGroup.await(topic.opened()); // The topic may have just been created.
         }
         var partition = (TransactionalPartition) topic.partition(index);
         if (partition == null) {
@@ -117,7 +120,10 @@ final class SourceTopics {
         int count = topic.partitionCount();
         if (record.partition() >= count) {
             throw new MisfitException(
-                    "it is for partition " + record.partition() + ", and there are " + count);
+                    "the record is for partition "
+                            + record.partition()
+                            + ", but the topic's partition count is "
+                            + count);
         }
         if (record.partition() >= 0 || count == 1) {
             return Math.max(0, record.partition());
@@ -140,7 +146,7 @@ final class SourceTopics {
             found = create(name);
         }
         if (found.internal()) {
-            throw new MisfitException("the topic is the broker's own");
+            throw new MisfitException("the topic is internal to the broker");
         }
         return found;
     }
@@ -163,7 +169,7 @@ final class SourceTopics {
 
     private Topic create(String name) throws MisfitException, InterruptedException {
         if (!TopicNames.legal(name)) {
-            throw new MisfitException("no topic can have this name");
+            throw new MisfitException("the topic name is invalid");
         }
         try {
             Topic created = TaskGroup.await(asked(name));
@@ -172,7 +178,7 @@ final class SourceTopics {
         } catch (RefusedException refused) {
             Topic others = topics.find(tenant, name);
             if (others != null) {
-                return others; // another task was quicker
+                return others; // Another task created it first.
             }
             if (refused.refusal().remedy() == Remedy.FIX_REQUEST) {
                 throw new MisfitException(refused.refusal().message());

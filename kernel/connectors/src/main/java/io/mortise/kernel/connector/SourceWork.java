@@ -33,11 +33,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the thread of a source's task does: takes what there is, appends it, and commits it together
- * with the positions behind it. Records without positions need no transaction.
+ * The main loop of a source task: polls records, appends them, and commits them in one transaction
+ * with their source positions. Records without positions need no transaction.
  */
 final class SourceWork implements TaskThread.Work {
-    /** Between two polls that did not wait though there was nothing. */
+    /** The pause after an empty poll that returned without waiting. */
     private static final long IDLE_MILLIS = 50;
 
     private final TaskGroup group;
@@ -115,7 +115,7 @@ final class SourceWork implements TaskThread.Work {
         misfits.forEach(rejected::add);
     }
 
-    /** Those that have moved without records. */
+    /** Stores the source positions that advanced without records. */
     private boolean keepPositions() throws Exception {
         Map<String, String> moved = new HashMap<>();
         for (SourcePosition position : task.positions()) {
@@ -142,7 +142,7 @@ final class SourceWork implements TaskThread.Work {
         task.close();
     }
 
-    /** Up to the first that fits nowhere, unless the connector is to pass over such ones. */
+    /** Writes polled records. Stops at the first invalid one, unless errors are tolerated. */
     private void carry(List<SourceRecord> records) throws Exception {
         List<SourceRecord> made = new ArrayList<>(records.size());
         List<Partition> places = new ArrayList<>(records.size());
@@ -171,16 +171,16 @@ final class SourceWork implements TaskThread.Work {
                             + first.source().topic()
                             + ": "
                             + first.why()
-                            + " (errors.tolerance is none; correct what is wrong, then restart the"
+                            + " (errors.tolerance is none; correct the cause, then restart the"
                             + " connector)");
         }
     }
 
     /**
-     * Makes each record what its topic is to have, and finds its partition.
+     * Converts each record and selects its partition.
      *
-     * @param made a record for each; what is passed over is there for its position
-     * @param places null: it is dropped, or fits nowhere, and is passed over
+     * @param made receives one record per input; a skipped record is included for its position
+     * @param places receives each record's partition, or null if the record is dropped or rejected
      */
     private boolean place(
             List<SourceRecord> records,
@@ -230,7 +230,7 @@ final class SourceWork implements TaskThread.Work {
                 where + why);
     }
 
-    /** The last one of each of the source's partitions. */
+    /** Returns the last position of each source partition. */
     private static Map<String, String> positions(List<SourceRecord> records) {
         Map<String, String> positions = new HashMap<>();
         SourcePosition last = null;
@@ -249,7 +249,7 @@ final class SourceWork implements TaskThread.Work {
         return positions;
     }
 
-    /** Returns when records and positions are durable. */
+    /** Writes records and their positions, and blocks until both are durable. */
     private AppendedOffsets write(List<SourceRecord> records, List<@Nullable Partition> places)
             throws InterruptedException {
         Map<String, String> positions = positions(records);
@@ -271,7 +271,7 @@ final class SourceWork implements TaskThread.Work {
             TaskGroup.await(transaction.commit(positions));
             return offsets;
         } finally {
-            transaction.abort(); // unless it is committed
+            transaction.abort(); // No effect after a commit.
         }
     }
 

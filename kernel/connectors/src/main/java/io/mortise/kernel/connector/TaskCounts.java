@@ -7,7 +7,7 @@ import io.mortise.spi.plugin.Metrics.Counter;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts what a task does, for its status and for the broker's metrics. Any thread. */
+/** Counts a task's records for its status and for the broker's metrics. Thread-safe. */
 final class TaskCounts {
     private final AtomicLong carried = new AtomicLong();
     private final AtomicLong rejected = new AtomicLong();
@@ -15,39 +15,41 @@ final class TaskCounts {
     private final Counter allRejected;
 
     /**
-     * @param labels of the task: name, value, name, value
+     * Registers the counters of a task.
+     *
+     * @param labels the task's metric labels as alternating names and values
      */
     TaskCounts(Metrics metrics, String... labels) {
         allCarried =
                 metrics.counter(
                         "mortise_connector_records_total",
-                        "Records that arrived, in the other system or in topics",
+                        "Records written to the external system or to topics",
                         labels);
         allRejected =
                 metrics.counter(
                         "mortise_connector_rejected_records_total",
-                        "Records that could not be carried and were passed over",
+                        "Records that were rejected and skipped",
                         labels);
     }
 
-    /** Records arrived: in the other system, or from there in their topics. */
+    /** Counts records that were written to the external system or, by a source, to topics. */
     void carried(long records) {
         carried.addAndGet(records);
         allCarried.add(records);
     }
 
-    /** Records could not be carried and were passed over. */
+    /** Counts records that were rejected and skipped. */
     void rejected(long records) {
         rejected.addAndGet(records);
         allRejected.add(records);
     }
 
-    /** Since the task began. */
+    /** Returns the number of records written since the task started. */
     long carried() {
         return carried.get();
     }
 
-    /** Since the task began. */
+    /** Returns the number of records rejected since the task started. */
     long rejected() {
         return rejected.get();
     }

@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.DoubleSupplier;
 
-/** What the tasks of a connector share that run together. Any thread. */
+/** The state shared by one generation of a connector's tasks. Thread-safe. */
 final class TaskGroup implements AutoCloseable {
     private final ConnectorDefinition definition;
     private final Connector connector;
@@ -41,7 +41,9 @@ final class TaskGroup implements AutoCloseable {
     private final Map<String, Long> epochs = new HashMap<>();
 
     /**
-     * @param anew ends all of them and begins new ones; returns at once
+     * Creates the shared state.
+     *
+     * @param anew restarts all tasks asynchronously
      */
     TaskGroup(
             ConnectorDefinition definition,
@@ -62,7 +64,7 @@ final class TaskGroup implements AutoCloseable {
         this.metrics = services.metrics().scope();
     }
 
-    /** A source says how its work can be divided. */
+    /** Returns the number of tasks to run. A source may choose fewer than the maximum. */
     private int count(int most) {
         return most > 1 && connector instanceof SourceConnector source
                 ? PluginCall.call(
@@ -92,32 +94,32 @@ final class TaskGroup implements AutoCloseable {
         return services;
     }
 
-    /** What the connector reads, if it is a sink. */
+    /** Returns the topics that the connector reads. Only meaningful for a sink. */
     SinkTopics sinkTopics() {
         return new SinkTopics(definition, settings.broker(), services.topics());
     }
 
-    /** How many tasks there are. */
+    /** Returns the number of tasks. */
     int count() {
         return count;
     }
 
-    /** The thread of one of the tasks. */
+    /** Creates the thread of a task. */
     TaskThread thread(int index) {
         String name = "Connector " + definition.name() + (count == 1 ? "" : " task " + index);
         return new TaskThread(name, plugin, RetryRules.of(settings.broker()), settings.redaction());
     }
 
-    /** Counts for one of the tasks. */
+    /** Creates the counters of a task. */
     TaskCounts counts(int index) {
         return new TaskCounts(metrics, labels(index));
     }
 
-    /** Shows how far behind one of the tasks is. */
+    /** Registers the lag gauge of a task. */
     void showLag(int index, DoubleSupplier records) {
         metrics.gauge(
                 "mortise_connector_lag_records",
-                "Records that the other system does not have yet",
+                "Records not yet written to the external system",
                 records,
                 labels(index));
     }
@@ -126,16 +128,16 @@ final class TaskGroup implements AutoCloseable {
         return new String[] {"connector", definition.name(), "task", Integer.toString(index)};
     }
 
-    /** The tasks have ended: their metrics go. */
+    /** Removes the metrics after the tasks have stopped. */
     @Override
     public void close() {
         metrics.close();
     }
 
     /**
-     * What a task is given. Blocks: the first who asks has the broker fence earlier tasks.
+     * Creates a task's context. Blocks, because the first call fences earlier tasks.
      *
-     * @throws RefusedException that cannot be done now
+     * @throws RefusedException if earlier tasks cannot be fenced at present
      */
     HostedTaskContext context(int index) throws InterruptedException {
         String name = definition.name();
@@ -158,9 +160,11 @@ final class TaskGroup implements AutoCloseable {
     }
 
     /**
-     * Where a source goes on. Blocks until everything that was written by that epoch is decided.
+     * Returns the positions from which a source resumes. Blocks until all writes of the given epoch
+     * are committed or aborted.
      *
-     * @throws RefusedException that cannot be said now; as FENCED_EPOCH if there are later tasks
+     * @throws RefusedException if the positions are unavailable, or with {@code FENCED_EPOCH} if
+     *     newer tasks exist
      */
     Map<String, String> kept(long itsEpoch) throws InterruptedException {
         return await(
@@ -168,9 +172,9 @@ final class TaskGroup implements AutoCloseable {
     }
 
     /**
-     * Waits for what the broker does.
+     * Waits for a broker operation and returns its result.
      *
-     * @throws RefusedException it cannot
+     * @throws RefusedException if the operation was refused
      */
     static <T extends @Nullable Object> T await(CompletionStage<T> stage)
             throws InterruptedException {
@@ -184,9 +188,9 @@ final class TaskGroup implements AutoCloseable {
     }
 
     /**
-     * What a task makes of its records.
+     * Creates the format conversions and transforms for a task's records.
      *
-     * @throws RefusedException a format is not there now
+     * @throws RefusedException if a format is currently unavailable
      */
     Conversion conversion() {
         List<SettingFault> faults = new ArrayList<>();
@@ -201,7 +205,7 @@ final class TaskGroup implements AutoCloseable {
         return made;
     }
 
-    /** Ends all tasks and begins new ones; returns at once. */
+    /** Restarts all tasks asynchronously. */
     void divideAnew() {
         anew.run();
     }

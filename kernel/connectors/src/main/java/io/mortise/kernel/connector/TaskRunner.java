@@ -4,20 +4,21 @@ package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.ConnectorStatus.TaskStatus;
 
-/** Runs one task of a connector on a {@link TaskThread}. Any thread. */
+/** Runs one task of a connector on a {@link TaskThread}. Thread-safe. */
 interface TaskRunner {
-    /** Begins; returns at once. Called once. */
+    /** Starts the task and returns immediately. Called once. */
     void start();
 
-    /** Ends it. */
+    /** Returns the task's thread, through which the task is stopped. */
     TaskThread thread();
 
     TaskStatus status();
 
     /**
-     * Has the dead letters that there are tried again, each once.
+     * Retries each existing dead letter once.
      *
-     * @throws io.mortise.spi.RefusedException it keeps none, or they cannot be read now
+     * @throws io.mortise.spi.RefusedException if the connector has no dead-letter topic, or the
+     *     topic cannot be read at present
      */
     void replay();
 }

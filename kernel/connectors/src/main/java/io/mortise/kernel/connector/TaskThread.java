@@ -20,14 +20,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The thread of one task of a connector: a virtual one with the plugin's loader as context loader.
- * It runs the task's {@link Work} again and again: after a pause that grows while the other system
- * is away, at once when the work returns by itself, and no more when it fails or is asked to end.
+ * The virtual thread of one connector task, with the plugin's class loader as its context class
+ * loader. It runs the task's {@link Work} repeatedly: immediately if the work returns, and with
+ * exponential backoff while the external system is unavailable. It ends on a fatal error or when it
+ * is stopped.
  */
 final class TaskThread {
     private static final Logger LOG = LoggerFactory.getLogger(TaskThread.class);
 
-    /** A call that takes longer is told of. */
+    /** A plugin call that takes at least this long is reported in the status. */
     private static final long SLOW_SECONDS = 10;
 
     private static final int LONGEST_ERROR = 1_000;
@@ -40,10 +41,10 @@ final class TaskThread {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Object calling = new Object();
 
-    /** The thread that is in a call of the plugin; under {@link #calling}. */
+    /** The thread that is in a plugin call, or null. Guarded by {@link #calling}. */
     private @Nullable Thread caller;
 
-    /** When it went there; under {@link #calling}. */
+    /** The start time of the current plugin call. Guarded by {@link #calling}. */
     private long calledNanos;
 
     private volatile boolean stopping;
@@ -52,40 +53,47 @@ final class TaskThread {
     private volatile String lastError = "";
     private volatile String lacking = "";
 
-    /** In a row; 0 while the other system does its part. */
+    /** The number of consecutive failures. */
     private int failures;
 
-    /** When the other system was first away, as the clock counts; null while it does its part. */
+    /** The monotonic time at which the external system became unavailable, or null. */
     private @Nullable Long awayNanos;
 
-    /** What a task does. Called by its thread alone; each call of the plugin by {@link #call}. */
+    /**
+     * The work of a task. It runs only on the task's thread, and must call the plugin through
+     * {@link #call}.
+     */
     interface Work extends AutoCloseable {
         /**
-         * Connects the plugin's task and works until {@link #stopping}, or until what it works on
-         * has changed: then it is called again. Says {@link #running} once it is connected, and
-         * {@link #succeeded} whenever the other system has taken or given something.
+         * Connects the plugin's task and works until {@link #stopping} is true or its assignment
+         * changes, in which case it is called again. Calls {@link #running} once connected, and
+         * {@link #succeeded} after each successful exchange with the external system.
          *
-         * @throws Exception as the plugin's task throws them: a {@link RetriableException} is tried
-         *     again for as long as {@link RetryRules} say, what a {@link RefusedException} of the
-         *     broker says is worth another try for ever
+         * @throws Exception if the plugin's task fails. A {@link RetriableException} is retried as
+         *     long as the {@link RetryRules} allow, and a retriable {@link RefusedException} from
+         *     the broker is retried indefinitely.
          */
         void run() throws Exception;
 
-        /** Disconnects the plugin's task; follows each {@link #run}, however that ended. */
+        /** Disconnects the plugin's task. Called after every {@link #run}, even if it failed. */
         void disconnect();
 
         @Override
         void close();
     }
 
-    /** Makes the plugin's task, on the thread; tried again as {@link Work#run} is. */
+    /**
+     * Creates the plugin's task on the task's thread. Failures are retried like {@link Work#run}.
+     */
     interface Opening {
         Work open() throws Exception;
     }
 
     /**
-     * @param name for the log: connector and task
-     * @param redaction of what the task says
+     * Creates a thread that is not started yet.
+     *
+     * @param name identifies the connector and task in log messages
+     * @param redaction removes secrets from the task's error messages
      */
     TaskThread(String name, PluginContext plugin, RetryRules rules, Redaction redaction) {
         this.name = name;
@@ -94,30 +102,31 @@ final class TaskThread {
         this.redaction = redaction;
     }
 
-    /** Begins; returns at once. Called once. */
+    /** Starts the thread and returns immediately. Called once. */
     void start(Opening opening) {
         plugin.scheduler().execute(() -> run(opening));
     }
 
-    /** Asks it to end. */
+    /** Asks the task to stop. */
     void stop() {
         stopping = true;
         wake.release();
     }
 
-    /** Whether the work is to return. */
+    /** Returns true if the task was asked to stop. */
     boolean stopping() {
         return stopping;
     }
 
-    /** Completes when the task has ended and is closed. */
+    /** Returns a future that completes when the task has ended and is closed. */
     CompletableFuture<Void> ended() {
         return ended;
     }
 
     /**
-     * Ends a call of the plugin that does not come back: a virtual thread's socket is closed by it.
-     * Never beyond such a call, for it would close files of the log, too.
+     * Interrupts a plugin call that hangs, which closes a socket on which the virtual thread
+     * blocks. The thread is never interrupted outside such a call, because that would also close
+     * log files.
      */
     void interrupt() {
         synchronized (calling) {
@@ -127,7 +136,7 @@ final class TaskThread {
         }
     }
 
-    /** Calls the plugin, so that {@link #interrupt} can end it. */
+    /** Calls the plugin in a way that allows {@link #interrupt} to interrupt it. */
     <T extends @Nullable Object> T call(Callable<T> plugin) throws Exception {
         synchronized (calling) {
             caller = Thread.currentThread();
@@ -144,17 +153,17 @@ final class TaskThread {
         }
     }
 
-    /** Ends {@link #await}. Any thread. */
+    /** Wakes the thread from {@link #await}. Thread-safe. */
     void wake() {
         wake.release();
     }
 
-    /** Forgets earlier calls of {@link #wake}: what they told is looked at next. */
+    /** Discards pending {@link #wake} signals before the caller checks for new work. */
     void drainWakes() {
         wake.drainPermits();
     }
 
-    /** Waits until it is woken or asked to end, at most so long. */
+    /** Waits up to {@code millis} until the thread is woken or asked to stop. */
     void await(long millis) {
         if (stopping) {
             return;
@@ -167,26 +176,26 @@ final class TaskThread {
         }
     }
 
-    /** The task is connected. */
+    /** Marks the task as connected and running. */
     void running() {
         state = State.RUNNING;
     }
 
-    /** The task has nothing to connect for yet. */
+    /** Marks the task as waiting, because it has nothing to read yet. */
     void waiting() {
         state = State.RETRYING;
     }
 
     /**
-     * Something is not there that the task could use; no failure.
+     * Reports a missing resource in the status without failing the task.
      *
-     * @param what in plain words; empty: nothing
+     * @param what a user-readable description, or empty if nothing is missing
      */
     void lacks(String what) {
         lacking = what;
     }
 
-    /** The other system did its part: the next failure is a first one. */
+    /** Resets the error and retry state after a successful exchange with the external system. */
     void succeeded() {
         attempts = 0;
         lastError = "";
@@ -198,12 +207,15 @@ final class TaskThread {
         return state;
     }
 
-    /** Starts since the last success. */
+    /** Returns the number of starts since the last success. */
     int attempts() {
         return attempts;
     }
 
-    /** Since the last success; or else what it waits for or lacks, and empty if that is nothing. */
+    /**
+     * Returns the latest error since the last success. Without one, returns a description of a slow
+     * call or a missing resource, or an empty string.
+     */
     String lastError() {
         String error = lastError;
         if (!error.isEmpty()) {
@@ -212,7 +224,7 @@ final class TaskThread {
         long seconds = waitingSeconds();
         return seconds < SLOW_SECONDS
                 ? lacking
-                : "the other system has not answered for " + seconds + " s";
+                : "the external system has not answered for " + seconds + " s";
     }
 
     private long waitingSeconds() {
@@ -226,17 +238,18 @@ final class TaskThread {
     private void run(Opening opening) {
         try (Life life = new Life(opening)) {
             while (!stopping && attempt(life)) {
-                LOG.debug("{} begins anew", name);
+                LOG.debug("{} is restarting", name);
             }
-        } catch (RuntimeException | Error e) { // else its status would say RUNNING for ever
-            LOG.error("{}: its plugin failed.", name, redaction.apply(e));
+        } catch (RuntimeException | Error e) { // Otherwise the status would stay RUNNING.
+            LOG.error(
+                    "{} stopped because its plugin threw an exception.", name, redaction.apply(e));
             fail(e.toString());
         } finally {
             ended.complete(null);
         }
     }
 
-    /** The work, opened by the first attempt that can. */
+    /** Holds the task's work, which is opened by the first attempt that succeeds in doing so. */
     private final class Life implements AutoCloseable {
         private final Opening opening;
         private @Nullable Work work;
@@ -254,7 +267,7 @@ final class TaskThread {
             try {
                 open.run();
             } catch (RetriableException e) {
-                // Disconnecting from a system that hangs may take as long as it hangs.
+                // Publish the error first: disconnecting from a hung system may block.
                 lastError = readable(redaction.apply(String.valueOf(e.getMessage())));
                 throw e;
             } finally {
@@ -270,8 +283,8 @@ final class TaskThread {
         }
     }
 
-    /** One life of the task; false if there shall be no other. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // written by this thread alone
+    /** Runs one attempt and returns true if another should follow. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes the field.
     private boolean attempt(Life life) {
         attempts++;
         try {
@@ -286,8 +299,8 @@ final class TaskThread {
                         error
                                 + " (given up after "
                                 + rules.timeoutMillis()
-                                + " ms, as errors.retry.timeout says; restart the connector when"
-                                + " the other system is back)");
+                                + " ms, the errors.retry.timeout; restart the connector when the"
+                                + " external system is available)");
                 return false;
             }
             retry(error);
@@ -301,7 +314,10 @@ final class TaskThread {
             if (stopping) {
                 LOG.info("{} was interrupted: {}", name, redaction.apply(e.toString()));
             } else {
-                LOG.error("{}: its task failed.", name, redaction.apply(e));
+                LOG.error(
+                        "{} stopped because its task threw an exception.",
+                        name,
+                        redaction.apply(e));
                 fail(e.toString());
             }
             return false;
@@ -310,7 +326,9 @@ final class TaskThread {
         return true;
     }
 
-    /** Whether the other system has been away for longer than the rules allow. */
+    /**
+     * Returns true if the external system has been unavailable for longer than the retry timeout.
+     */
     private boolean overdue() {
         long now = plugin.clock().nanoTime();
         Long since = awayNanos;
@@ -324,17 +342,17 @@ final class TaskThread {
 
     private void pause() {
         failures++;
-        wake.drainPermits(); // left over from the log's moving
+        wake.drainPermits(); // Discard wake-ups caused by new records.
         await(rules.pauseMillis(failures, plugin.random().nextDouble()));
     }
 
     private void retry(String error) {
         state = State.RETRYING;
         lastError = readable(redaction.apply(error));
-        LOG.warn("{}: failure {} in a row, trying again: {}", name, failures + 1, lastError);
+        LOG.warn("{}: consecutive failure {}, retrying: {}", name, failures + 1, lastError);
     }
 
-    /** One line of bounded length: libraries quote whatever the other system has answered. */
+    /** Reduces an error to one line of limited length, because libraries quote raw responses. */
     private static String readable(String error) {
         String line = error.replaceAll("\\s+", " ").replaceAll("\\p{Cc}", "?");
         return line.length() <= LONGEST_ERROR ? line : line.substring(0, LONGEST_ERROR) + "...";

@@ -74,7 +74,7 @@ class BrokerIdentityTest {
             node.append("t", 0, "b", "c");
             node.connector("c", List.of("t"), Map.of());
             assertThat(node.await("c", ConnectorStatus.State.FAILED).lastError())
-                    .contains("deleted and made again");
+                    .contains("deleted and recreated");
         }
     }
 }

@@ -86,7 +86,7 @@ class ConversionRuntimeTest {
                         "transforms.h.field", "v"));
         node.append("t", 0, "1", "x", "3");
         assertThat(node.await("c", State.FAILED).lastError())
-                .contains("record t-0 offset 1: transforms: it is no JSON");
+                .contains("record t-0 offset 1: transforms: the data is not valid JSON");
         awaitArrived("{\"v\":1}");
         node.runtime.restart("c");
         node.await("c", State.FAILED);
@@ -96,7 +96,7 @@ class ConversionRuntimeTest {
     @Test
     void waitsForAFormatWhosePluginIsAway() {
         assertThatThrownBy(() -> node.connector("c", List.of("t"), Map.of("value.format", "loud")))
-                .hasMessageContaining("value.format: is 'loud'; there are bytes");
+                .hasMessageContaining("value.format: is 'loud'; valid values are bytes");
         FormatProvider provider = () -> List.of(new Loud());
         Registration formats = node.runtime.register(provider);
         node.connector("c", List.of("t"), Map.of("value.format", "loud"));

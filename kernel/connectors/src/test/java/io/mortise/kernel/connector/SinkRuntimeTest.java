@@ -167,9 +167,9 @@ class SinkRuntimeTest {
                 .hasMessageContaining("connector c is not paused");
         ConnectorNode.done(node.runtime.pause("c", true));
         assertThatThrownBy(() -> node.runtime.moveTo("c", Map.of("t-2", "1")))
-                .hasMessageContaining("'t-2' is no partition that connector c carries");
+                .hasMessageContaining("'t-2' is not a partition that connector c reads");
         assertThatThrownBy(() -> node.runtime.moveTo("c", Map.of("t-0", "4")))
-                .hasMessageContaining("'4' is no position of t-0; allowed: 0 to 3");
+                .hasMessageContaining("'4' is not a valid position of t-0; allowed: 0 to 3");
         assertThat(node.runtime.positions("c")).isEqualTo(Map.of("t-0", "3", "t-1", "1"));
         node.runtime.moveTo("c", Map.of("t-0", "1", "t-1", "earliest"));
         assertThat(node.runtime.positions("c")).isEqualTo(Map.of("t-0", "1", "t-1", "0"));
@@ -361,7 +361,7 @@ class SinkRuntimeTest {
     void refusesExpressionsThatAreWrongOrStandBesideAList() {
         node.install(system);
         assertThatThrownBy(() -> node.connector("c", List.of(), Map.of("topics.regex", "*")))
-                .hasMessageContaining("topics.regex: is no regular expression");
+                .hasMessageContaining("topics.regex: is not a valid regular expression");
         assertThatThrownBy(() -> node.connector("c", List.of("t"), Map.of("topics.regex", "t")))
                 .hasMessageContaining("keep one of them");
     }
@@ -390,7 +390,7 @@ class SinkRuntimeTest {
         node.topic("t", 1);
         node.append("t", 0, "c", "d", "e");
         ConnectorNode.done(node.runtime.pause("c", false));
-        assertThat(node.await("c", State.FAILED).lastError()).contains("deleted and made again");
+        assertThat(node.await("c", State.FAILED).lastError()).contains("deleted and recreated");
 
         ConnectorNode.done(node.runtime.pause("c", true));
         node.runtime.moveTo("c", Map.of("t-0", "1"));

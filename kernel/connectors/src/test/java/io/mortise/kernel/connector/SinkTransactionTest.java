@@ -162,7 +162,10 @@ class SinkTransactionTest {
             restart();
 
             awaitTexts("plain", "left", "last");
-            assertThat(lines).singleElement().asString().contains("among 0 to 0 went by retention");
+            assertThat(lines)
+                    .singleElement()
+                    .asString()
+                    .contains("retention deleted records of a transaction between offsets 0 and 0");
         } finally {
             logger.setFilter(null);
         }

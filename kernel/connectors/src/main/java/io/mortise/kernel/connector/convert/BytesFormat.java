@@ -13,7 +13,7 @@ import io.mortise.spi.connector.Settings;
 import java.util.Base64;
 import java.util.List;
 
-/** Whatever there is: a JSON string in base64 for connectors. */
+/** The format for arbitrary bytes, which connectors see as a base64 JSON string. */
 final class BytesFormat implements RecordFormat, RecordFormat.Converter {
     @Override
     public String name() {
@@ -44,12 +44,12 @@ final class BytesFormat implements RecordFormat, RecordFormat.Converter {
     public byte[] fromJson(byte[] json) {
         JsonNode node = Json.read(json);
         if (!node.isTextual()) {
-            throw new IllegalArgumentException("it is no JSON string in base64");
+            throw new IllegalArgumentException("the data is not a base64 JSON string");
         }
         try {
             return Base64.getDecoder().decode(node.textValue());
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("it is a text, but not in base64", e);
+            throw new IllegalArgumentException("the string is not valid base64", e);
         }
     }
 }

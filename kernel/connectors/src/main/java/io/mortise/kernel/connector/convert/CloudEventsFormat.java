@@ -26,9 +26,9 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /**
- * CloudEvents 1.0. Connectors see an event in its JSON format. In topics it is that, too
- * (structured mode), or its data with attributes in headers (binary mode): {@code ce_id} as the
- * Kafka binding has it, {@code id} as the MQTT binding has it.
+ * The CloudEvents 1.0 format. Connectors see an event in its JSON format. A topic holds either that
+ * JSON (structured mode) or the event's data with its attributes in headers (binary mode), named
+ * {@code ce_id} as in the Kafka binding or {@code id} as in the MQTT binding.
  */
 final class CloudEventsFormat implements ContentFormat {
     private static final String STRUCTURED = "application/cloudevents+json";
@@ -53,8 +53,7 @@ final class CloudEventsFormat implements ContentFormat {
     public Codec codec(Settings settings, RandomGenerator random) {
         boolean binary = settings.text("mode").equals("binary");
         if (settings.has("source") != settings.has("type")) {
-            throw new IllegalArgumentException(
-                    "an event has a source and a type: set both or none");
+            throw new IllegalArgumentException("source and type must be set together");
         }
         return new Codec() {
             @Override
@@ -94,7 +93,7 @@ final class CloudEventsFormat implements ContentFormat {
             }
             if (contentType != null && contentType.startsWith("application/cloudevents-batch")) {
                 throw new IllegalArgumentException(
-                        "it is a batch of events, which has no place in one record");
+                        "a batch of events cannot be converted to a single record");
             }
             return new Content(Json.write(checked(Json.read(bytes))), headers);
         }
@@ -138,12 +137,13 @@ final class CloudEventsFormat implements ContentFormat {
 
     private static ObjectNode checked(JsonNode event) {
         if (!(event instanceof ObjectNode object)) {
-            throw new IllegalArgumentException("it is no CloudEvent but other JSON");
+            throw new IllegalArgumentException(
+                    "the data is not a CloudEvent: it is not a JSON object");
         }
         for (String attribute : List.of(VERSION, "id", "source", "type")) {
             if (!object.path(attribute).isTextual() || object.path(attribute).asText().isEmpty()) {
                 throw new IllegalArgumentException(
-                        "it is no CloudEvent: it has no text in " + attribute);
+                        "the data is not a CloudEvent: it lacks the string attribute " + attribute);
             }
         }
         return object;

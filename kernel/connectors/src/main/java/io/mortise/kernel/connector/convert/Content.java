@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * A key or value, with the headers of its record.
  *
- * @param bytes null if the record has none
+ * @param bytes the key or value, or null if the record has none
  */
-@SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+@SuppressWarnings("ArrayRecordComponent") // Passed through and never compared.
 record Content(byte @Nullable [] bytes, List<Header> headers) {}

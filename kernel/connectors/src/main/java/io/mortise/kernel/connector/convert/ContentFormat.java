@@ -10,23 +10,27 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
-/** A format that may say something in headers, too. */
+/** A record format that may also read and write headers. */
 interface ContentFormat {
     List<Setting> settings();
 
     /**
-     * @throws IllegalArgumentException a setting is wrong, in plain words
+     * Creates a codec with the given settings.
+     *
+     * @throws IllegalArgumentException if a setting is invalid, with a user-readable message
      */
     Codec codec(Settings settings, RandomGenerator random);
 
-    /** Both ways; what does not fit is an exception that says so in plain words. */
+    /**
+     * Converts to and from JSON. Invalid input throws an exception with a user-readable message.
+     */
     interface Codec {
         Content toJson(Content content);
 
         Content fromJson(Content json);
     }
 
-    /** One that knows bytes only. Tombstones stay what they are. */
+    /** Adapts a format that converts only bytes. Tombstones pass through unchanged. */
     static ContentFormat of(RecordFormat format) {
         ClassLoader loader = format.getClass().getClassLoader();
         return new ContentFormat() {

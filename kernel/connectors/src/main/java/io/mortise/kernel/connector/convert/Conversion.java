@@ -23,19 +23,16 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
-/**
- * What the settings of a connector make of its records: formats of keys and values, and transforms.
- * One thread at a time.
- */
+/** Applies a connector's key format, value format and transforms to records. Not thread-safe. */
 public final class Conversion {
     private final Step key;
     private final Step value;
     private final Transforms transforms;
 
     /**
-     * One of key and value.
+     * The format conversion of the key or the value.
      *
-     * @param codec null: JSON, which nothing is done about
+     * @param codec the codec, or null for JSON, which needs no conversion
      */
     private record Step(String name, ContentFormat.@Nullable Codec codec) {
         Content toJson(Content content) {
@@ -64,9 +61,9 @@ public final class Conversion {
     }
 
     /**
-     * Makes the one that settings describe.
+     * Creates the conversion that the settings describe.
      *
-     * @param faults gets what is wrong; then the result is not to be used
+     * @param faults receives validation errors; if there are any, the result must not be used
      */
     public static Conversion of(
             Settings settings, Formats formats, RandomGenerator random, List<SettingFault> faults) {
@@ -76,7 +73,7 @@ public final class Conversion {
                 Transforms.of(settings, faults));
     }
 
-    /** What is wrong with the settings. */
+    /** Returns the validation errors of the format and transform settings. */
     public static List<SettingFault> faults(
             Settings settings, Formats formats, RandomGenerator random) {
         List<SettingFault> faults = new ArrayList<>();
@@ -99,7 +96,7 @@ public final class Conversion {
                                     faults.add(
                                             new SettingFault(
                                                     setting + "." + it,
-                                                    "has no meaning: " + setting + " is json")));
+                                                    "does not apply: " + setting + " is json")));
             return new Step(setting, null);
         }
         ContentFormat format = formats.find(name);
@@ -125,20 +122,20 @@ public final class Conversion {
     private static String unknown(String name, Formats formats) {
         String known = String.join(", ", formats.names());
         return Formats.OF_BUNDLE.contains(name)
-                ? "is " + name + ", which the plugin formats knows: install it"
-                : "is '" + name + "'; there are " + known;
+                ? "is " + name + ", which requires the plugin formats: install it"
+                : "is '" + name + "'; valid values are " + known;
     }
 
-    /** Whether records stay as they are. */
+    /** Returns true if records pass through unchanged. */
     public boolean isNone() {
         return key.codec() == null && value.codec() == null && transforms.isEmpty();
     }
 
     /**
-     * The record as a sink is to see it.
+     * Converts a stored record for a sink.
      *
-     * @return null if a transform drops it
-     * @throws UnfitRecordException it does not fit
+     * @return the converted record, or null if a transform drops it
+     * @throws UnfitRecordException if a format or transform rejects the record
      */
     public @Nullable SinkRecord toSink(SinkRecord record) {
         Content newKey = key.toJson(new Content(record.key(), record.headers()));
@@ -168,10 +165,10 @@ public final class Conversion {
     }
 
     /**
-     * The record of a source as its topic is to have it.
+     * Converts a source's record for its topic.
      *
-     * @return null if a transform drops it
-     * @throws UnfitRecordException it does not fit
+     * @return the converted record, or null if a transform drops it
+     * @throws UnfitRecordException if a format or transform rejects the record
      */
     public @Nullable SourceRecord toTopic(SourceRecord record) {
         if (isNone()) {

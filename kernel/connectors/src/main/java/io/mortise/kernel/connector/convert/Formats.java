@@ -17,9 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The formats that there are: the broker's own, and those of plugins that run. Any thread. */
+/** The available record formats: the built-in ones and those of running plugins. Thread-safe. */
 public final class Formats {
-    /** What a bundle of the distribution has: who asks for it is told. */
+    /** The formats of the distribution's formats plugin. Error messages suggest installing it. */
     static final Set<String> OF_BUNDLE = Set.of("avro", "protobuf", "json-schema");
 
     private static final Map<String, ContentFormat> OWN =
@@ -30,7 +30,7 @@ public final class Formats {
 
     private final Map<String, ContentFormat> added = new ConcurrentHashMap<>();
 
-    /** A plugin brings formats, until the registration is closed. */
+    /** Adds a plugin's formats until the registration is closed. */
     public Registration add(FormatProvider provider) {
         Map<String, ContentFormat> made = new ConcurrentHashMap<>();
         for (RecordFormat format : provider.formats()) {
@@ -40,7 +40,7 @@ public final class Formats {
         return () -> made.forEach(added::remove);
     }
 
-    /** Null if there is none of that name. */
+    /** Returns the named format, or null if there is none. */
     @Nullable ContentFormat find(String name) {
         ContentFormat own = OWN.get(name);
         return own == null ? added.get(name) : own;
@@ -53,18 +53,18 @@ public final class Formats {
         return names;
     }
 
-    /** Names of formats that a provider has. */
+    /** Returns the names of a provider's formats. */
     public static Set<String> namesOf(FormatProvider provider) {
         return provider.formats().stream().map(RecordFormat::name).collect(Collectors.toSet());
     }
 
-    /** Names of formats that the settings of a connector ask for. */
+    /** Returns the names of the formats that a connector's settings select. */
     public static Stream<String> namedBy(Map<String, String> settings) {
         return Stream.of(ConversionSettings.KEY_FORMAT, ConversionSettings.VALUE_FORMAT)
                 .map(setting -> nameIn(settings.getOrDefault(setting, "")));
     }
 
-    /** As it is written here, whatever its case there. */
+    /** Normalizes a configured format name to lower case without surrounding whitespace. */
     static String nameIn(String setting) {
         return setting.strip().toLowerCase(Locale.ROOT);
     }

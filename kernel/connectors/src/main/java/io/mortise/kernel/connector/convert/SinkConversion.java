@@ -19,13 +19,15 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Hands records to a sink's task as formats and transforms make them. One thread at a time. */
+/** Converts and transforms records and passes them to a sink task. Not thread-safe. */
 public final class SinkConversion {
     private final Conversion conversion;
     private final boolean tolerant;
 
     /**
-     * @param tolerant whether a record that does not fit is rejected and not the end
+     * Creates the conversion of one task.
+     *
+     * @param tolerant true if an invalid record is rejected and skipped instead of failing the task
      */
     public SinkConversion(Conversion conversion, boolean tolerant) {
         this.conversion = conversion;
@@ -33,11 +35,12 @@ public final class SinkConversion {
     }
 
     /**
-     * In place of {@link SinkTask#put}. What is rejected is so as it was in its topic: it can be
-     * tried again.
+     * Converts records and calls {@link SinkTask#put}. Rejected records are reported in their
+     * original form, so that they can be replayed.
      *
-     * @throws RejectedRecordException a record does not fit; those before it are safe
-     * @throws RefusedException the same, but {@link SinkTask#flush} will say what is safe
+     * @throws RejectedRecordException if a record is invalid and all earlier ones are durable
+     * @throws RefusedException if a record is invalid and only {@link SinkTask#flush} can determine
+     *     which earlier ones are durable
      */
     public void put(SinkTask task, List<SinkRecord> records, StagedRejections rejections)
             throws Exception {

@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector.convert;
 
-/** On its way, where a record proved unfit; named as Kafka Connect names it in dead letters. */
+/** The processing stage that rejected a record, named as in Kafka Connect's dead letters. */
 public enum Stage {
     KEY_CONVERTER,
     VALUE_CONVERTER,
     TRANSFORMATION,
-    /** The other system does not take it. */
+    /** The external system rejected the record. */
     TASK_PUT,
-    /** No topic takes it. */
+    /** The record could not be written to a topic. */
     KAFKA_PRODUCE
 }

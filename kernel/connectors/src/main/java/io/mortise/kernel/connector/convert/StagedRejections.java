@@ -7,9 +7,9 @@ import io.mortise.spi.connector.SinkTask.Rejections;
 
 import java.util.List;
 
-/** Takes what fits nowhere, from a sink's task and from what comes before it. */
+/** Receives rejected records from a sink task and from the stages before it. */
 public interface StagedRejections extends Rejections {
-    /** As the other, for a stage that is not the task's. */
+    /** Reports records that the given stage rejected. */
     void add(Stage stage, List<RejectedRecord> records);
 
     @Override

@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
 
-/** Text in UTF-8: a JSON string for connectors. */
+/** The format for UTF-8 text, which connectors see as a JSON string. */
 final class TextFormat implements RecordFormat, RecordFormat.Converter {
     @Override
     public String name() {
@@ -44,11 +44,11 @@ final class TextFormat implements RecordFormat, RecordFormat.Converter {
             return Json.write(
                     new TextNode(UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString()));
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("it is no text in UTF-8", e);
+            throw new IllegalArgumentException("the data is not valid UTF-8", e);
         }
     }
 
-    /** Objects, numbers and the like stay JSON: that is their text. */
+    /** Writes a JSON string without its quotes. Other JSON values are written unchanged. */
     @Override
     public byte[] fromJson(byte[] json) {
         JsonNode node = Json.read(json);

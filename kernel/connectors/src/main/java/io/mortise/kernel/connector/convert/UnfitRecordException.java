@@ -2,21 +2,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector.convert;
 
-/** A record that a format or transform cannot take; says which, and why. */
+/**
+ * Thrown if a format or transform cannot process a record. The message names the step and cause.
+ */
 public final class UnfitRecordException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final Stage stage;
 
     /**
-     * @param name of the setting that describes the stage
+     * Wraps the failure of a stage.
+     *
+     * @param name the name of the setting that configures the stage
      */
     UnfitRecordException(Stage stage, String name, RuntimeException cause) {
         super(name + ": " + words(cause), cause);
         this.stage = stage;
     }
 
-    /** Where it showed. */
+    /** Returns the stage that failed. */
     public Stage stage() {
         return stage;
     }

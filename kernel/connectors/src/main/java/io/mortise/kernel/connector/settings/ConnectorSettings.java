@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The settings that a definition may have: the broker's, which all have, and its connector's. */
+/**
+ * The settings of a connector definition: the common ones that the broker defines for all
+ * connectors, and those of the connector type.
+ */
 public final class ConnectorSettings {
     public static final String TYPE = "type";
     public static final String TASKS = "tasks.max";
@@ -87,15 +90,15 @@ public final class ConnectorSettings {
                             .orElse("0")
                             .in(WORK));
 
-    /** Any setting, as it was written. */
+    /** A wildcard that accepts any setting unchanged. */
     private static final Setting ANYTHING = Setting.text("*", "");
 
-    /** Shown in a secret's place. */
+    /** The placeholder that is shown instead of a secret. */
     public static final String HIDDEN = "***";
 
     private static final String STARS =
-            "has stars in the place of a secret that is not shown: write the secret itself, or a"
-                    + " reference to it";
+            "contains the placeholder of a masked secret: write the secret itself, or a reference"
+                    + " to it";
 
     private final SecretReferences secrets;
 
@@ -103,15 +106,18 @@ public final class ConnectorSettings {
         this.secrets = secrets;
     }
 
-    /** Gets its settings as they were written, and checks them itself: no default is filled in. */
+    /**
+     * Marks a connector that receives its settings as written, without defaults, and validates them
+     * itself.
+     */
     public interface AsWritten {}
 
     /**
-     * A definition's settings, checked.
+     * The result of validating a definition's settings.
      *
-     * @param broker those that all connectors have
-     * @param connector what the plugin gets: its own, and {@code errors.tolerance}
-     * @param redaction takes the secrets among them out of messages
+     * @param broker the settings that are common to all connectors
+     * @param connector the settings passed to the plugin: its own and {@code errors.tolerance}
+     * @param redaction removes the secrets in these settings from messages
      */
     public record Checked(
             Settings broker, Settings connector, List<SettingFault> faults, Redaction redaction) {
@@ -120,19 +126,19 @@ public final class ConnectorSettings {
         }
     }
 
-    /** All that a connector may have, its own first. */
+    /** Returns all settings that a connector accepts, its own first. */
     public static List<Setting> of(Connector connector) {
         List<Setting> settings = new ArrayList<>(connector.settings());
         Set<String> own = names(settings);
         for (Setting setting : ofBroker(connector)) {
             if (!own.contains(setting.name())) {
-                settings.add(setting); // else the connector has another default for it
+                settings.add(setting); // A connector's own declaration takes precedence.
             }
         }
         return settings;
     }
 
-    /** What holds where nothing is given. */
+    /** Returns the default values of a connector's settings. */
     public static Map<String, String> defaults(Connector connector) {
         return SettingsCheck.check(of(connector), Map.of(), Set.of()).settings().all();
     }
@@ -151,8 +157,8 @@ public final class ConnectorSettings {
     }
 
     /**
-     * Puts secrets in their places, checks each setting by itself, and has the connector look at
-     * them together if all are right. Blocks.
+     * Resolves secret references and validates each setting. If all are valid, the connector then
+     * validates them together. Blocks.
      */
     public Checked check(Connector connector, Map<String, String> given) {
         boolean asWritten = connector instanceof AsWritten;
@@ -171,7 +177,7 @@ public final class ConnectorSettings {
         Map<String, String> forBroker = new HashMap<>(result.settings().all());
         forBroker.keySet().removeIf(name -> !common.has(name));
         for (Setting setting :
-                ofBroker(connector)) { // the connector may declare it without a default
+                ofBroker(connector)) { // The connector may declare the setting without a default.
             forBroker.computeIfAbsent(setting.name(), _ -> setting.defaultValue());
         }
         Map<String, String> forConnector =
@@ -201,7 +207,10 @@ public final class ConnectorSettings {
         return new Checked(new Settings(forBroker), settings, faults, redaction);
     }
 
-    /** One whose reference leads to nothing is missing, too. */
+    /**
+     * Returns true if a setting already has an error, so that an unresolved reference is not also
+     * reported as missing.
+     */
     private static boolean isNamed(List<SettingFault> faults, String setting) {
         return faults.stream().anyMatch(fault -> fault.setting().equals(setting));
     }
@@ -219,9 +228,10 @@ public final class ConnectorSettings {
     }
 
     /**
-     * Settings as they may be shown: secrets are stars, but for those that are references only.
+     * Returns the settings with secrets masked, except for values that are only a reference.
      *
-     * @param connector null: nobody knows which are secrets, so all are
+     * @param connector the connector type, or null if it is unknown, in which case all settings are
+     *     treated as secrets
      */
     public static Map<String, String> shown(
             @Nullable Connector connector, Map<String, String> given) {

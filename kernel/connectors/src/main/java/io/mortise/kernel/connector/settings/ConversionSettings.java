@@ -6,20 +6,20 @@ import io.mortise.spi.connector.Setting;
 
 import java.util.List;
 
-/** What people write about the formats of records, and about transforms. */
+/** The settings for record formats, transforms and predicates. */
 public final class ConversionSettings {
     public static final String KEY_FORMAT = "key.format";
     public static final String VALUE_FORMAT = "value.format";
     public static final String TRANSFORMS = "transforms";
     public static final String PREDICATES = "predicates";
 
-    /** What nothing is done about. */
+    /** The default format, which needs no conversion. */
     public static final String JSON = "json";
 
     private static final String FORMATS_GROUP = "Formats";
     private static final String TRANSFORMS_GROUP = "Transforms";
 
-    /** Settings of what the first of a pair names are below it. */
+    /** Pairs of a setting that names formats or steps and the prefix for their own settings. */
     private static final List<Setting> ALL =
             List.of(
                     Setting.text(VALUE_FORMAT, "format of values in topics; connectors see JSON")
@@ -39,7 +39,10 @@ public final class ConversionSettings {
 
     private ConversionSettings() {}
 
-    /** Without those that a connector has itself: then what is below them is its own, too. */
+    /**
+     * Returns these settings without those that a connector declares itself, including their nested
+     * settings.
+     */
     static List<Setting> beside(List<Setting> own) {
         return ALL.stream()
                 .filter(

@@ -18,7 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 
-/** Text of files that hold secrets. No message has any of it but names of keys. */
+/** Parses files that hold secrets. Error messages contain no file content except key names. */
 final class FileText {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -33,13 +33,13 @@ final class FileText {
         }
     }
 
-    /** Editors end a file with one that is not part of the secret. */
+    /** Removes the final line break, which editors add and which is not part of the secret. */
     static String withoutLastLineEnd(String text) {
         int end = text.endsWith("\n") ? text.length() - 1 : text.length();
         return text.substring(0, end > 0 && text.charAt(end - 1) == '\r' ? end - 1 : end);
     }
 
-    /** The value of a key in a JSON object or a properties file. */
+    /** Returns the value of a key in a JSON object or a properties file. */
     static String value(String text, String key) throws IOException {
         Map<String, String> values = text.stripLeading().startsWith("{") ? json(text) : lines(text);
         String value = values.get(key);
@@ -61,9 +61,9 @@ final class FileText {
             return values;
         } catch (JsonProcessingException malformed) {
             throw new IOException(
-                    "it begins like JSON, but line "
+                    "it starts as JSON, but line "
                             + malformed.getLocation().getLineNr()
-                            + " is none");
+                            + " is malformed");
         }
     }
 
@@ -81,7 +81,7 @@ final class FileText {
         try {
             properties.load(new StringReader(text));
         } catch (IllegalArgumentException malformed) {
-            throw new IOException("it has a \\u without four digits behind it", malformed);
+            throw new IOException("it has a \\u escape without four hexadecimal digits", malformed);
         }
         Map<String, String> values = new HashMap<>();
         properties.stringPropertyNames().forEach(it -> values.put(it, properties.getProperty(it)));

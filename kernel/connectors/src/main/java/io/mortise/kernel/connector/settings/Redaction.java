@@ -17,12 +17,16 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Takes secrets out of messages, which other systems' drivers like to quote. Any thread. */
+/**
+ * Removes secrets from messages, because drivers of external systems often quote them. Thread-safe.
+ */
 public final class Redaction {
-    /** Shorter ones are found as whole words only: they are also parts of others. */
+    /**
+     * Secrets shorter than this match only as whole words, because they may occur in other words.
+     */
     private static final int UNMISTAKABLE = 8;
 
-    /** Where no secrets are. */
+    /** A redaction that has no secrets. */
     public static final Redaction NONE = new Redaction(Map.of());
 
     private record Secret(Pattern pattern, String shown) {}
@@ -30,7 +34,9 @@ public final class Redaction {
     private final List<Secret> secrets = new ArrayList<>();
 
     /**
-     * @param shown what is to stand in a secret's place, by the secret
+     * Creates a redaction.
+     *
+     * @param shown maps each secret to its replacement
      */
     Redaction(Map<String, String> shown) {
         shown.keySet().stream()
@@ -61,8 +67,8 @@ public final class Redaction {
     }
 
     /**
-     * The same failure, but for secrets in what it and its causes say. Suppressed ones are left
-     * out.
+     * Returns the failure with secrets removed from its message and those of its causes. Suppressed
+     * exceptions are omitted if there are any secrets to protect.
      */
     public Throwable apply(Throwable failure) {
         String said = failure.toString();
@@ -75,7 +81,7 @@ public final class Redaction {
                 : new RedactedException(apply(said), clean, failure.getStackTrace());
     }
 
-    /** Stands for one that names a secret. */
+    /** Replaces an exception that may reveal a secret. */
     private static final class RedactedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -85,7 +91,7 @@ public final class Redaction {
         }
     }
 
-    /** The message without them. */
+    /** Returns the message with all secrets replaced. */
     public String apply(String message) {
         String redacted = message;
         for (Secret secret : secrets) {

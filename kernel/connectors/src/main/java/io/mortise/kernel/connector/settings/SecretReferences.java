@@ -21,12 +21,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Puts secrets in the place of what refers to them: {@code ${file:NAME:KEY}}, {@code ${file:NAME}}
- * and {@code ${env:NAME}}, alone or inside a text. Who may create a connector may see what these
- * reach, so they reach no more than mortise.yaml allows. Any thread; blocks.
+ * Resolves the secret references {@code ${file:NAME:KEY}}, {@code ${file:NAME}} and {@code
+ * ${env:NAME}}, alone or inside a value. A user who may create a connector can obtain any
+ * referenced value, so references are limited to the files and variables that mortise.yaml allows.
+ * Thread-safe; methods block.
  */
 public final class SecretReferences {
-    /** Others, such as {@code ${topic}}, are the connector's. */
+    /**
+     * Matches a secret reference. Other placeholders, such as {@code ${topic}}, are left to the
+     * connector.
+     */
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{(file|env):([^{}]*)}");
 
     private final ConfinedFiles files;
@@ -34,8 +38,10 @@ public final class SecretReferences {
     private final UnaryOperator<@Nullable String> environment;
 
     /**
-     * @param variables how the names of variables begin that may be used
-     * @param environment gives a variable's value, null if it has none
+     * Creates a resolver.
+     *
+     * @param variables the name prefixes of the environment variables that may be referenced
+     * @param environment returns a variable's value, or null if it is not set
      */
     public SecretReferences(
             ConfinedFiles files,
@@ -47,11 +53,11 @@ public final class SecretReferences {
     }
 
     /**
-     * Settings with secrets in their places.
+     * Settings whose secret references have been resolved.
      *
-     * @param concealed names of settings that hold one now
-     * @param references what stood in a secret's place, by the secret
-     * @param faults of references that lead to nothing; their settings are not among the values
+     * @param concealed the names of the settings that now contain a secret
+     * @param references maps each secret to the reference that it replaced
+     * @param faults the errors of unresolved references, whose settings are omitted from the values
      */
     public record Resolved(
             Map<String, String> values,
@@ -66,7 +72,7 @@ public final class SecretReferences {
         }
     }
 
-    /** A reference that leads to nothing. */
+    /** Thrown if a reference cannot be resolved. */
     private static final class UnresolvedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -75,12 +81,12 @@ public final class SecretReferences {
         }
     }
 
-    /** Whether a value is nothing but a reference, and so no secret itself. */
+    /** Returns true if a value consists only of a reference, and so is not itself a secret. */
     static boolean isReference(String value) {
         return REFERENCE.matcher(value).matches();
     }
 
-    /** Looks up each reference anew. */
+    /** Resolves all references, without caching. */
     public Resolved resolve(Map<String, String> given) {
         Map<String, String> values = new HashMap<>(given);
         Set<String> concealed = new HashSet<>();
@@ -131,12 +137,16 @@ public final class SecretReferences {
         String value = environment.apply(name);
         if (value == null) {
             throw new UnresolvedException(
-                    "refers to the environment variable '" + name + "', which the broker has not");
+                    "refers to the environment variable '"
+                            + name
+                            + "', which is not set for the broker");
         }
         return value;
     }
 
     /**
+     * Reads a secret from a file.
+     *
      * @param place {@code NAME} or {@code NAME:KEY}
      */
     private String inFile(String place) throws UnresolvedException {
@@ -153,8 +163,8 @@ public final class SecretReferences {
                             + name
                             + "': "
                             + failed.getMessage()
-                            + " (secrets lie in conf/secrets, or where connectors.secretDirectories"
-                            + " in mortise.yaml says)");
+                            + " (secret files are read from conf/secrets, or from"
+                            + " connectors.secretDirectories in mortise.yaml)");
         }
     }
 }

@@ -12,23 +12,25 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Names that a connector's settings may have. */
+/** The valid names of a connector's settings, including wildcard families. */
 final class SettingNames {
     private static final String ANY = "*";
 
-    /** More than these are no help in a message. */
+    /** The maximum number of known names that an error message lists. */
     private static final int LISTED = 20;
 
     private static final String POSITIONS = "the broker keeps positions: leave it out";
     private static final String HISTORY = "the broker keeps the schema history: leave it out";
 
-    /** What files for Kafka Connect hold and a connector of the broker's own does not need. */
+    /** Hints for Kafka Connect settings that the broker's native connectors do not need. */
     private static final Map<String, String> ELSEWHERE =
             Map.ofEntries(
-                    Map.entry("connector.class", "the plugin takes its place: leave it out"),
-                    Map.entry("key.converter", "key.format takes its place"),
-                    Map.entry("value.converter", "value.format takes its place"),
-                    Map.entry("header.converter", "headers are carried as they are: leave it out"),
+                    Map.entry("connector.class", "the plugin name replaces it: leave it out"),
+                    Map.entry("key.converter", "use key.format instead"),
+                    Map.entry("value.converter", "use value.format instead"),
+                    Map.entry(
+                            "header.converter",
+                            "headers are passed through unchanged: leave it out"),
                     Map.entry("offset.storage", POSITIONS),
                     Map.entry("offset.storage.file.filename", POSITIONS),
                     Map.entry("offset.storage.topic", POSITIONS),
@@ -51,7 +53,7 @@ final class SettingNames {
         }
     }
 
-    /** Whether it stands for all settings that begin so. */
+    /** Returns true if a setting is a wildcard for all names with a prefix. */
     static boolean isFamily(Setting setting) {
         return setting.name().equals(ANY) || setting.name().endsWith("." + ANY);
     }
@@ -64,7 +66,7 @@ final class SettingNames {
         return exact.get(name);
     }
 
-    /** The one with the longest beginning; null if it belongs to none. */
+    /** Returns the family with the longest prefix that matches a name, or null if none matches. */
     @Nullable Setting family(String name) {
         String longest = null;
         for (String prefix : families.keySet()) {
@@ -83,7 +85,7 @@ final class SettingNames {
         return setting != null && setting.secret();
     }
 
-    /** What to say to a name that nobody knows. */
+    /** Returns the error message for an unknown setting, with a hint if there is one. */
     String unknown(String name) {
         List<String> candidates = new ArrayList<>(exact.keySet());
         for (String prefix : families.keySet()) {
@@ -106,7 +108,7 @@ final class SettingNames {
         return "is not known" + hint;
     }
 
-    /** What {@code name} has behind as many dots as the prefix. */
+    /** Returns the rest of {@code name} after as many dots as the prefix contains. */
     private static String behind(String name, String prefix) {
         int at = 0;
         for (int dots = prefix.length() - prefix.replace(".", "").length(); dots > 0; dots--) {

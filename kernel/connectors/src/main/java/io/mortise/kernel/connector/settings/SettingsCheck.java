@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Checks texts by the {@link Setting}s that describe them, and makes them what these say. */
+/** Validates and normalizes string values according to their {@link Setting} declarations. */
 public final class SettingsCheck {
     private final SettingNames names;
     private final Map<String, String> given;
@@ -27,7 +27,7 @@ public final class SettingsCheck {
     private final Map<String, String> values = new HashMap<>();
     private final List<SettingFault> faults = new ArrayList<>();
 
-    /** Settings whose value is settled, right or wrong. */
+    /** The settings that have been processed, whether valid or not. */
     private final Set<String> settled = new HashSet<>();
 
     private final Set<String> faulty = new HashSet<>();
@@ -39,9 +39,9 @@ public final class SettingsCheck {
     }
 
     /**
-     * What came of a check.
+     * The result of a validation.
      *
-     * @param settings with defaults; lacks those that have a fault
+     * @param settings the valid settings, with defaults applied
      */
     public record Result(Settings settings, List<SettingFault> faults) {
         public Result {
@@ -50,10 +50,10 @@ public final class SettingsCheck {
     }
 
     /**
-     * Checks all of {@code given}.
+     * Validates all settings in {@code given}.
      *
-     * @param concealed names of settings whose values no message may hold, beside those that are
-     *     secret by themselves
+     * @param concealed the names of settings whose values must not appear in messages, in addition
+     *     to those that are declared secret
      */
     public static Result check(
             List<Setting> known, Map<String, String> given, Set<String> concealed) {
@@ -71,7 +71,7 @@ public final class SettingsCheck {
         return new Result(new Settings(check.values), check.faults);
     }
 
-    /** One of a family, or one that nobody knows. */
+    /** Validates a member of a wildcard family, or reports an unknown setting. */
     private void others(String name) {
         Setting family = names.family(name);
         if (family == null) {
@@ -109,15 +109,15 @@ public final class SettingsCheck {
         }
     }
 
-    /** An empty text may be meant; an empty number is none. */
+    /** Returns true if an empty string is a valid value, rather than meaning that none is set. */
     private static boolean isFreeText(Setting setting) {
         return setting.choices().isEmpty()
                 && (setting.type() == Setting.Type.TEXT || setting.type() == Setting.Type.LIST);
     }
 
     /**
-     * Why a setting has no meaning, or null if it has one. Empty: because of a setting that has a
-     * fault itself.
+     * Returns why a conditional setting does not apply, or null if it applies. The result is empty
+     * if the setting that it depends on is itself invalid.
      */
     private @Nullable String unmet(String condition) {
         int equals = condition.indexOf('=');
@@ -136,14 +136,14 @@ public final class SettingsCheck {
                 return null;
             }
         }
-        return "has a meaning only if "
+        return "applies only if "
                 + on
                 + " is "
                 + String.join(" or ", allowed)
                 + (value.isEmpty() ? "" : "; it is " + shown(on, other, value));
     }
 
-    /** The value as it is handed on; null if it does not fit, which is told. */
+    /** Returns the normalized value, or records an error and returns null if it is invalid. */
     private @Nullable String fitting(String name, Setting setting, String text) {
         return switch (setting.type()) {
             case TEXT -> setting.choices().isEmpty() ? text : choice(name, setting, text);
@@ -187,12 +187,13 @@ public final class SettingsCheck {
     private @Nullable String integer(String name, Setting setting, String text) {
         try {
             long number =
-                    new BigDecimal(Quantity.plain(name, text.strip())).longValueExact(); // 5.0 is 5
+                    // Accepts 5.0 as 5.
+                    new BigDecimal(Quantity.plain(name, text.strip())).longValueExact();
             if (number >= setting.least() && number <= setting.most()) {
                 return Long.toString(number);
             }
         } catch (NumberFormatException | ArithmeticException wrong) {
-            // told below, as a number out of bounds is
+            // Reported below, like a number that is out of range.
         }
         return refused(name, setting, text, range(setting) + Quantity.hint(name));
     }

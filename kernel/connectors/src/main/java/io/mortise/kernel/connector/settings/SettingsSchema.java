@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Settings as JSON Schema 2020-12, for forms and editors. It says of plain values what {@link
- * SettingsCheck} says; that also takes {@code 30s}, references to secrets, and choices in any case.
- * {@code x-order}, {@code x-group} and {@code x-depends-on} are for forms.
+ * Describes settings as JSON Schema 2020-12, for forms and editors. The schema agrees with {@link
+ * SettingsCheck} on plain values; the latter also accepts units such as {@code 30s}, secret
+ * references, and choices in any case. {@code x-order}, {@code x-group} and {@code x-depends-on}
+ * are hints for forms.
  */
 public final class SettingsSchema {
     private static final String PROPERTIES = "properties";
@@ -25,7 +26,7 @@ public final class SettingsSchema {
     private final Map<String, Object> properties = new LinkedHashMap<>();
     private final Map<String, Object> families = new LinkedHashMap<>();
 
-    /** What settings may be that have no name here. */
+    /** The schema for settings that are not declared by name. */
     private Object others = false;
 
     private final List<String> required = new ArrayList<>();
@@ -36,7 +37,7 @@ public final class SettingsSchema {
         byName.values().forEach(this::add);
     }
 
-    /** The schema as what JSON consists of. */
+    /** Returns the schema as nested maps, lists and scalars. */
     public static Map<String, Object> of(String title, String description, List<Setting> settings) {
         var parts = new SettingsSchema(settings);
         Map<String, Object> schema = new LinkedHashMap<>();
@@ -140,7 +141,8 @@ public final class SettingsSchema {
     }
 
     /**
-     * Allows, and perhaps requires, a setting where its condition holds, and forbids it elsewhere.
+     * Returns the rule that allows or requires a setting if its condition holds, and forbids it
+     * otherwise.
      */
     private Map<String, Object> condition(
             Setting setting, String condition, Map<String, Object> property) {
@@ -169,7 +171,7 @@ public final class SettingsSchema {
         return rule;
     }
 
-    /** As the choices have it: a condition may be in another case. */
+    /** Returns a condition's value as spelled in the choices, which may differ in case. */
     private static String written(@Nullable Setting other, String value) {
         return other == null
                 ? value

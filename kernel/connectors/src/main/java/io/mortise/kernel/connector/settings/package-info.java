@@ -1,15 +1,15 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What people write about a connector against what its plugin and the broker know, and the secrets
- * that it refers to.
+ * Validates a connector's settings against the declarations of its plugin and of the broker, and
+ * resolves their secret references.
  *
  * <p>Imports {@code config}, {@code runtime}.
  *
  * <ul>
- *   <li>Every fault is named by its setting, several at once, and no message holds a secret ({@code
- *       SettingsCheckTest}).
- *   <li>References reach no file and no variable beyond what mortise.yaml allows ({@code
+ *   <li>Errors are reported together, each with its setting, and no message contains a secret
+ *       ({@code SettingsCheckTest}).
+ *   <li>References can access only the files and variables that mortise.yaml allows ({@code
  *       SecretReferencesTest}, {@code ConfinedFilesTest}).
  * </ul>
  */

@@ -25,9 +25,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Makes fields, or the whole, another type. */
+/** Casts fields, or a whole key or value, to another type. */
 final class CastTransform implements Transform {
-    /** Of a number, written or by its exponent: arithmetic on far longer ones takes minutes. */
+    /** The maximum length and exponent of a number. Arithmetic on far larger ones takes minutes. */
     private static final int MAX_DIGITS = 1_000;
 
     private final Side side;
@@ -54,7 +54,7 @@ final class CastTransform implements Transform {
             throw new IllegalArgumentException(
                     "spec has the type '"
                             + text
-                            + "'; there are "
+                            + "'; valid values are "
                             + Arrays.stream(values())
                                     .map(it -> it.name().toLowerCase(Locale.ROOT))
                                     .collect(Collectors.joining(", ")));

@@ -8,13 +8,13 @@ import io.mortise.spi.connector.Settings;
 import java.util.List;
 
 /**
- * A kind of transform or predicate.
+ * A type of transform or predicate.
  *
- * @param sided whether it is for keys or for values, which its name says
- * @param making throws IllegalArgumentException if settings do not go together
+ * @param sided true if it has key and value variants, which the type name selects
+ * @param making the factory, which throws IllegalArgumentException if the settings are inconsistent
  */
 record Described<T>(boolean sided, List<Setting> settings, Making<T> making) {
-    /** Makes one. */
+    /** A factory for a transform or predicate. */
     interface Making<T> {
         T make(Side side, Settings settings);
     }

@@ -9,9 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Names of fields with dots between them; a name that has a dot itself stands between backticks.
- */
+/** Dot-separated field paths. A field name that contains a dot is enclosed in backticks. */
 final class FieldPath {
     private FieldPath() {}
 
@@ -31,7 +29,7 @@ final class FieldPath {
         return steps;
     }
 
-    /** Null if there is nothing. */
+    /** Returns the node at a path, or null if there is none. */
     static @Nullable JsonNode find(JsonNode in, List<String> path) {
         JsonNode at = in;
         for (String step : path) {

@@ -29,7 +29,7 @@ final class FieldTransforms {
 
     private FieldTransforms() {}
 
-    /** Adds what the broker knows of a record, and a text that is always the same. */
+    /** Returns a transform that inserts record metadata and a static value as fields. */
     static Transform insert(Side side, Settings settings) {
         Insertion topic = Insertion.of(settings.text("topic.field"));
         Insertion partition = Insertion.of(settings.text("partition.field"));
@@ -56,7 +56,7 @@ final class FieldTransforms {
         return number < 0 ? null : new LongNode(number);
     }
 
-    /** Where something is inserted; nowhere without a name. */
+    /** The target field of an insertion. An empty name disables it. */
     private record Insertion(String field, boolean required) {
         static Insertion of(String spec) {
             boolean required = spec.endsWith("!");
@@ -73,12 +73,12 @@ final class FieldTransforms {
                 object.set(field, value);
             } else if (required) {
                 throw new IllegalArgumentException(
-                        "there is nothing for field " + field + ", which is required (!)");
+                        "the record has no value for field " + field + ", which is required (!)");
             }
         }
     }
 
-    /** Keeps, drops and renames fields. */
+    /** Returns a transform that includes, excludes and renames fields. */
     static Transform replace(Side side, Settings settings) {
         Set<String> include = new HashSet<>(settings.list("include"));
         Set<String> exclude = new HashSet<>(settings.list("exclude"));
@@ -113,7 +113,7 @@ final class FieldTransforms {
         };
     }
 
-    /** Puts something that says nothing in the place of values. */
+    /** Returns a transform that masks fields with an empty value or a given replacement. */
     static Transform mask(Side side, Settings settings) {
         List<String> fields = settings.list("fields");
         String replacement = settings.all().get("replacement");
@@ -143,7 +143,7 @@ final class FieldTransforms {
                 case NUMBER -> DecimalNode.valueOf(new BigDecimal(replacement));
                 default ->
                         throw new IllegalArgumentException(
-                                "a replacement takes the place of texts and numbers only");
+                                "a replacement can mask only strings and numbers");
             };
         }
         return switch (value.getNodeType()) {
@@ -155,7 +155,7 @@ final class FieldTransforms {
         };
     }
 
-    /** Fields of fields become fields with long names. */
+    /** Returns a transform that flattens nested objects by joining their field names. */
     static Transform flatten(Side side, Settings settings) {
         String delimiter = settings.text("delimiter");
         TypeChange types = TypeChange.move(side, path -> List.of(String.join(delimiter, path)));
@@ -182,7 +182,7 @@ final class FieldTransforms {
         }
     }
 
-    /** One field takes the place of the whole. */
+    /** Returns a transform that replaces the key or value with one of its fields. */
     static Transform extract(Side side, Settings settings) {
         List<String> path =
                 settings.text("field.syntax.version").equals("V2")
@@ -206,7 +206,7 @@ final class FieldTransforms {
         };
     }
 
-    /** The whole becomes one field. */
+    /** Returns a transform that wraps the key or value in an object with one field. */
     static Transform hoist(Side side, Settings settings) {
         String field = settings.text("field");
         TypeChange types = TypeChange.move(side, path -> prepend(field, path));
@@ -219,7 +219,7 @@ final class FieldTransforms {
         };
     }
 
-    /** Fields of the value become the key. */
+    /** Returns a transform that builds the key from fields of the value. */
     static Transform valueToKey(Settings settings) {
         List<String> fields = settings.list("fields");
         return record -> {

@@ -38,7 +38,7 @@ final class HeaderTransforms {
         return settings.text("operation").equals("move");
     }
 
-    /** Fields become headers: texts as they are, everything else as JSON. */
+    /** Returns a transform from fields to headers. Strings are unquoted; other values are JSON. */
     static Transform fromFields(Side side, Settings settings) {
         Map<String, String> pairs = pairs(settings, "fields", "headers");
         boolean moves = moves(settings);
@@ -64,7 +64,9 @@ final class HeaderTransforms {
         };
     }
 
-    /** Headers become fields of the value: what is JSON as such, everything else as text. */
+    /**
+     * Returns a transform from headers to value fields. Headers that are not JSON become strings.
+     */
     static Transform toFields(Settings settings) {
         Map<String, String> pairs = pairs(settings, "headers", "fields");
         boolean moves = moves(settings);
@@ -76,7 +78,7 @@ final class HeaderTransforms {
             for (Header header : record.headers()) {
                 String field = pairs.get(header.name());
                 if (field != null) {
-                    object.set(field, Json.readOrText(header.value())); // the last one counts
+                    object.set(field, Json.readOrText(header.value())); // The last header wins.
                 }
             }
             if (moves) {

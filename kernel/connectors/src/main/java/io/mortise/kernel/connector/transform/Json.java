@@ -14,7 +14,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
 import java.io.IOException;
 
-/** JSON without loss: numbers keep all their digits. */
+/** Reads and writes JSON without losing the precision of numbers. */
 public final class Json {
     private static final ObjectMapper MAPPER =
             JsonMapper.builder()
@@ -25,25 +25,27 @@ public final class Json {
 
     private Json() {}
 
-    /** Without what the library says of its own objects. */
+    /** Returns a parser's error message without its internal location details. */
     private static String words(JsonProcessingException e) {
         return e.getOriginalMessage().replaceFirst("(?s) \\(start marker.*", "");
     }
 
     /**
-     * @throws IllegalArgumentException it is no JSON; says where
+     * Parses JSON.
+     *
+     * @throws IllegalArgumentException if the input is not valid JSON
      */
     public static JsonNode read(byte[] bytes) {
         try {
             JsonNode node = MAPPER.readTree(bytes);
             if (node.isMissingNode()) {
-                throw new IllegalArgumentException("it is empty and no JSON");
+                throw new IllegalArgumentException("the data is empty, which is not valid JSON");
             }
             return node;
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("it is no JSON: " + words(e), e);
+            throw new IllegalArgumentException("the data is not valid JSON: " + words(e), e);
         } catch (IOException e) {
-            throw new IllegalArgumentException("it is no JSON", e);
+            throw new IllegalArgumentException("the data is not valid JSON", e);
         }
     }
 
@@ -51,11 +53,11 @@ public final class Json {
         try {
             return MAPPER.writeValueAsBytes(node);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("JSON that cannot be written", e);
+            throw new IllegalStateException("cannot serialize JSON", e);
         }
     }
 
-    /** What is JSON as such, everything else as text. */
+    /** Parses JSON, or returns the input as a string node if it is not valid JSON. */
     public static JsonNode readOrText(byte[] bytes) {
         try {
             return read(bytes);
@@ -68,7 +70,7 @@ public final class Json {
         return JsonNodeFactory.instance.textNode(new String(bytes, UTF_8));
     }
 
-    /** Texts without quotes, everything else as JSON. */
+    /** Writes a string without quotes, and any other value as JSON. */
     public static byte[] writeOrText(JsonNode node) {
         return node.isTextual() ? node.textValue().getBytes(UTF_8) : write(node);
     }

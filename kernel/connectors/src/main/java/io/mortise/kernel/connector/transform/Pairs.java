@@ -6,12 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** {@code a:b} in lists. */
+/** Parses list settings whose entries have the form {@code a:b}. */
 final class Pairs {
     private Pairs() {}
 
     /**
-     * @throws IllegalArgumentException one of them is no pair; names the setting
+     * Returns the pairs in their original order.
+     *
+     * @throws IllegalArgumentException if an entry is not a pair; the message names the setting
      */
     static Map<String, String> of(String setting, List<String> entries) {
         Map<String, String> pairs = new LinkedHashMap<>();

@@ -4,7 +4,7 @@ package io.mortise.kernel.connector.transform;
 
 import java.util.Locale;
 
-/** What of a record a transform looks at. */
+/** The part of a record to which a transform applies. */
 enum Side {
     KEY,
     VALUE;

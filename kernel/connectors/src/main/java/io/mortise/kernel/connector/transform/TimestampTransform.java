@@ -19,10 +19,10 @@ import java.util.TimeZone;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Converts points in time: texts of a format, and numbers since 1970. Dates, times and timestamps
- * are numbers in JSON: days, milliseconds of the day, milliseconds.
+ * Converts timestamps between formatted strings and Unix time. In JSON, a date is a number of days,
+ * a time is the milliseconds of the day, and a timestamp is milliseconds since the epoch.
  */
-@SuppressWarnings("JavaUtilDate") // patterns mean what they mean to Kafka
+@SuppressWarnings("JavaUtilDate") // Patterns must behave as in Kafka.
 final class TimestampTransform implements Transform {
     private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 
@@ -32,7 +32,7 @@ final class TimestampTransform implements Transform {
     private final TimeUnit unit;
     private final TypeChange types;
 
-    /** Empty: there is none. As Kafka's transform reads it. */
+    /** The date pattern, interpreted as by Kafka's transform, or empty if none is set. */
     private final String pattern;
 
     private final SimpleDateFormat format;
@@ -53,7 +53,7 @@ final class TimestampTransform implements Transform {
         format = new SimpleDateFormat(pattern, Locale.ROOT);
         format.setTimeZone(TimeZone.getTimeZone("UTC"));
         if (target.equals("string") && pattern.isEmpty()) {
-            throw new IllegalArgumentException("format is needed for the target.type string");
+            throw new IllegalArgumentException("format is required if target.type is string");
         }
     }
 
@@ -92,16 +92,17 @@ final class TimestampTransform implements Transform {
             return unit.toMillis(value.longValue());
         }
         if (!value.isTextual()) {
-            throw new IllegalArgumentException("a time is a text or a whole number");
+            throw new IllegalArgumentException("a timestamp must be a string or an integer");
         }
         if (pattern.isEmpty()) {
-            throw new IllegalArgumentException("format is not set, and the time is a text");
+            throw new IllegalArgumentException("the timestamp is a string, but format is not set");
         }
         try {
             return format.parse(value.textValue()).getTime();
         } catch (ParseException e) {
             throw new IllegalArgumentException(
-                    "'" + value.textValue() + "' is no time of the format " + pattern, e);
+                    "'" + value.textValue() + "' does not match the timestamp format " + pattern,
+                    e);
         }
     }
 }

@@ -13,11 +13,11 @@ import java.time.format.DateTimeFormatter;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Transforms that say which topic a record belongs to. */
+/** Transforms that change a record's topic. */
 final class TopicTransforms {
     private TopicTransforms() {}
 
-    /** By a regular expression that its whole name matches. */
+    /** Returns a transform that rewrites a topic name that fully matches a regular expression. */
     static Transform byRegex(Settings settings) {
         Pattern regex = Pattern.compile(settings.text("regex"));
         String replacement = settings.text("replacement");
@@ -30,7 +30,7 @@ final class TopicTransforms {
         };
     }
 
-    /** By what a field says. */
+    /** Returns a transform that takes the topic name from a field. */
     static Transform byField(Side side, Settings settings) {
         String field = settings.text("field");
         boolean skip = settings.flag("skip.missing.or.null");
@@ -47,7 +47,7 @@ final class TopicTransforms {
         };
     }
 
-    /** By the record's time. */
+    /** Returns a transform that builds the topic name from the record's timestamp. */
     static Transform byTimestamp(Settings settings) {
         String format = settings.text("topic.format");
         DateTimeFormatter time =

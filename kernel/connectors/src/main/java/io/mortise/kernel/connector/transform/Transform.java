@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector.transform;
 
-/** One step that each record takes. Called by one thread at a time. */
+/** One step of a connector's transform chain. Called by one thread at a time. */
 interface Transform {
     /**
-     * Changes the record.
+     * Transforms a record in place.
      *
-     * @return whether it stays
-     * @throws RuntimeException the record does not fit; says why in plain words
+     * @return false if the record is dropped
+     * @throws RuntimeException if the record cannot be transformed, with a user-readable message
      */
     boolean apply(TransformedRecord record);
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The transforms that there are, by the names that Apache Kafka Connect has for them. */
+/** The available transforms, under the names that Apache Kafka Connect uses. */
 final class TransformTypes {
     static final Map<String, Described<Transform>> ALL = new LinkedHashMap<>();
 

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A record that transforms change. Key and value are read when one of them is looked at. */
+/**
+ * A mutable record that passes through the transforms. Its key and value are parsed on first use.
+ */
 public final class TransformedRecord {
     private String topic;
     private final int partition;
@@ -23,11 +25,11 @@ public final class TransformedRecord {
     private final List<Header> headers;
 
     /**
-     * A record as it comes.
+     * Creates a record before any transform.
      *
-     * @param partition -1 if it is not known yet
-     * @param offset -1 if it has none yet
-     * @param timestampMillis -1 if it has none yet
+     * @param partition the partition, or -1 if it is not known yet
+     * @param offset the offset, or -1 if the record has none yet
+     * @param timestampMillis the timestamp, or -1 if the record has none yet
      */
     public TransformedRecord(
             String topic,
@@ -74,7 +76,7 @@ public final class TransformedRecord {
         return value.bytes();
     }
 
-    /** Those that it has; transforms add and remove here. */
+    /** Returns the mutable list of headers. */
     public List<Header> headers() {
         return headers;
     }
@@ -87,16 +89,16 @@ public final class TransformedRecord {
         return side == Side.KEY ? key : value;
     }
 
-    /** Null if the record has none. */
+    /** Returns the parsed key or value, or null if the record has none. */
     @Nullable JsonNode get(Side side) {
         return part(side).node();
     }
 
     /**
-     * An object whose fields may be changed; {@link #set} makes the change known.
+     * Returns the key or value as a mutable object. Call {@link #set} after changing it.
      *
-     * @return null if the record has no key or value
-     * @throws IllegalArgumentException it is something else
+     * @return the object, or null if the record has no key or value
+     * @throws IllegalArgumentException if the key or value is not a JSON object
      */
     @Nullable ObjectNode object(Side side) {
         JsonNode node = get(side);
@@ -107,18 +109,18 @@ public final class TransformedRecord {
             return object;
         }
         throw new IllegalArgumentException(
-                "the " + side.text() + " is no JSON object and has no fields");
+                "the " + side.text() + " is not a JSON object, so it has no fields");
     }
 
     void set(Side side, @Nullable JsonNode node) {
         part(side).set(node);
     }
 
-    /** Key or value: bytes until somebody looks, and again when all is done. */
+    /** A key or value that is parsed lazily and serialized again only if it changed. */
     private static final class Part {
         private final byte @Nullable [] bytes;
 
-        /** Keys are often plain text, as the levels of an MQTT topic are. */
+        /** True for keys, which are often plain text such as the levels of an MQTT topic. */
         private final boolean maybeText;
 
         private @Nullable JsonNode node;

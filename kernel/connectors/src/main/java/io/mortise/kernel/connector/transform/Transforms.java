@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The transforms of one connector, in their order. One thread at a time. */
+/** The ordered transform chain of one connector. Not thread-safe. */
 public final class Transforms {
-    /** Where the names of what is here come from; the part behind it is enough. */
+    /** The optional package prefixes of transform and predicate type names. */
     private static final List<String> PACKAGES =
             List.of(
                     "org.apache.kafka.connect.transforms.predicates.",
@@ -43,9 +43,9 @@ public final class Transforms {
     }
 
     /**
-     * Makes those that settings describe.
+     * Creates the chain that the settings describe.
      *
-     * @param faults gets what is wrong; then the result is not to be used
+     * @param faults receives validation errors; if there are any, the result must not be used
      */
     public static Transforms of(Settings settings, List<SettingFault> faults) {
         Map<String, Predicate<TransformedRecord>> predicates = new HashMap<>();
@@ -77,7 +77,9 @@ public final class Transforms {
         String name = making.checked.text("predicate");
         if (name.isEmpty()) {
             if (making.type.equals("Filter")) {
-                making.fault("predicate", "is needed: without one, no record would be left");
+                making.fault(
+                        "predicate",
+                        "is required: without a predicate, the filter would drop every record");
             }
             return transform;
         }
@@ -90,7 +92,9 @@ public final class Transforms {
         return record -> !holds.test(record) || transform.apply(record);
     }
 
-    /** Settings of something that the list does not name would be without effect. */
+    /**
+     * Reports settings of a transform or predicate that is not listed, which would have no effect.
+     */
     private static void unnamed(Settings settings, String list, List<SettingFault> faults) {
         List<String> names = settings.list(list);
         settings.below(list + ".")
@@ -101,7 +105,7 @@ public final class Transforms {
                                 faults.add(
                                         new SettingFault(
                                                 list + "." + setting,
-                                                "belongs to nothing that " + list + " names"));
+                                                "belongs to no entry that " + list + " names"));
                             }
                         });
     }
@@ -111,10 +115,10 @@ public final class Transforms {
     }
 
     /**
-     * Changes the record.
+     * Applies all transforms to a record in place.
      *
-     * @return whether it stays
-     * @throws RuntimeException it does not fit; says why in plain words
+     * @return false if the record is dropped
+     * @throws RuntimeException if the record cannot be transformed, with a user-readable message
      */
     public boolean apply(TransformedRecord record) {
         for (Transform step : steps) {
@@ -125,7 +129,7 @@ public final class Transforms {
         return true;
     }
 
-    /** Makes one transform or predicate of the settings below its name. */
+    /** Creates one transform or predicate from the settings with its name as prefix. */
     private static final class Making {
         private final String prefix;
         private final Map<String, String> given;
@@ -154,7 +158,10 @@ public final class Transforms {
             if (found == null || named.length > 1 && !fits(found, named[1])) {
                 fault(
                         "type",
-                        "is '" + given.getOrDefault("type", "") + "'; there are " + list(types));
+                        "is '"
+                                + given.getOrDefault("type", "")
+                                + "'; valid values are "
+                                + list(types));
                 return null;
             }
             List<Setting> known = new ArrayList<>(ofAll);

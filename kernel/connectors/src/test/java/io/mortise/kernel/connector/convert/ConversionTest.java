@@ -110,7 +110,7 @@ class ConversionTest {
                 .isInstanceOfSatisfying(
                         RejectedRecordException.class,
                         it -> assertThat(it.rejected().source().offset()).isEqualTo(2))
-                .hasMessageContaining("value.format text: it is no text in UTF-8");
+                .hasMessageContaining("value.format text: the data is not valid UTF-8");
         assertThat(put).extracting(SinkRecord::offset).containsExactly(1L);
         assertThat(rejected).isEmpty();
     }
@@ -167,7 +167,10 @@ class ConversionTest {
                         event.formatted(""));
         assertThat(rejected)
                 .singleElement()
-                .satisfies(it -> assertThat(it.why()).contains("no text in specversion"));
+                .satisfies(
+                        it ->
+                                assertThat(it.why())
+                                        .contains("lacks the string attribute specversion"));
     }
 
     private static Header[] headers(String prefix, @Nullable String contentType) {
@@ -213,7 +216,7 @@ class ConversionTest {
                                 "{\"line\":\"abc\"}"))
                 .isEqualTo("a abc");
         assertThatThrownBy(() -> written(Map.of("value.format", "bytes"), "\"?\""))
-                .hasMessage("value.format bytes: it is a text, but not in base64");
+                .hasMessage("value.format bytes: the string is not valid base64");
     }
 
     @Test
@@ -254,7 +257,8 @@ class ConversionTest {
                 .extracting(SettingFault::toString)
                 .anySatisfy(it -> assertThat(it).contains("plugin formats", "value.format"))
                 .anySatisfy(it -> assertThat(it).contains("key.format,", "'cloudevents'"))
-                .anySatisfy(it -> assertThat(it).contains("'xml'; there are bytes, cloudevents"))
-                .anySatisfy(it -> assertThat(it).contains("key.format.schema", "no meaning"));
+                .anySatisfy(
+                        it -> assertThat(it).contains("'xml'; valid values are bytes, cloudevents"))
+                .anySatisfy(it -> assertThat(it).contains("key.format.schema", "does not apply"));
     }
 }

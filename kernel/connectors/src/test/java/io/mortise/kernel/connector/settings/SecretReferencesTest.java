@@ -73,7 +73,7 @@ final class SecretReferencesTest {
         assertThat(fault("${env:HOME}"))
                 .contains("'HOME'", "MORTISE_SECRET_", "connectors.secretVariables")
                 .doesNotContain("/root");
-        assertThat(fault("${env:MORTISE_SECRET_NONE}")).contains("which the broker has not");
+        assertThat(fault("${env:MORTISE_SECRET_NONE}")).contains("which is not set for the broker");
         assertThat(fault("${file:../x:key}"))
                 .contains("lies outside", "connectors.secretDirectories");
         assertThat(fault("${file:none}")).contains("there is no file none");

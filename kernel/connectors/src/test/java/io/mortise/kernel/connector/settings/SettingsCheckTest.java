@@ -101,8 +101,7 @@ final class SettingsCheckTest {
     @Test
     void refusesWhatHasNoMeaningUnderItsCondition() {
         assertThat(faults("insert.mode", "insert", "pk.fields", "id"))
-                .isEqualTo(
-                        "pk.fields: has a meaning only if insert.mode is upsert; it is 'insert'\n");
+                .isEqualTo("pk.fields: applies only if insert.mode is upsert; it is 'insert'\n");
         assertThat(values("insert.mode", "insert", "pk.fields", ""))
                 .doesNotContainKeys("pk.fields", "delete.enabled");
     }
@@ -112,7 +111,7 @@ final class SettingsCheckTest {
         assertThat(faults("conection.url", "x"))
                 .isEqualTo("conection.url: is not known; did you mean 'connection.url'?\n");
         assertThat(faults("headers.X-Token", "x")).contains("did you mean 'header.X-Token'?");
-        assertThat(faults("connector.class", "x")).contains("the plugin takes its place");
+        assertThat(faults("connector.class", "x")).contains("the plugin name replaces it");
         assertThat(faults("zzz", "x")).contains("known: connection.url, ", "header.*");
     }
 

@@ -76,8 +76,9 @@ class TransformsTest {
     void namesWhatIsNoJson() {
         Transforms transforms = transforms("transforms", "f", "transforms.f.type", "Flatten");
         assertThatThrownBy(() -> transforms.apply(record("{\"a\":")))
-                .hasMessageContaining("is no JSON");
-        assertThatThrownBy(() -> transforms.apply(record("{} x"))).hasMessageContaining("no JSON");
+                .hasMessageContaining("is not valid JSON");
+        assertThatThrownBy(() -> transforms.apply(record("{} x")))
+                .hasMessageContaining("not valid JSON");
     }
 
     @Test
@@ -207,10 +208,10 @@ class TransformsTest {
                 "transforms.d.type", "Filter",
                 "transforms.e.type", "RegexRouter$Key",
                 "transforms.f.type", "Filter");
-        assertFault("transforms.a.type", "'InsertFeld'; there are InsertField");
-        assertFault("transforms.b.type", "there are int8");
+        assertFault("transforms.a.type", "'InsertFeld'; valid values are InsertField");
+        assertFault("transforms.b.type", "valid values are int8");
         assertFault("transforms.c.feld", "did you mean 'field'");
-        assertFault("transforms.d.predicate", "is needed");
+        assertFault("transforms.d.predicate", "is required");
         assertFault("transforms.e.type", "RegexRouter$Key");
         assertFault("transforms.f.type", "belongs to nothing");
     }

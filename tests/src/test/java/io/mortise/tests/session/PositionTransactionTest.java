@@ -367,7 +367,7 @@ final class PositionTransactionTest {
         run(2_000);
         assertThat(read(0)).isEmpty();
         assertThatThrownBy(() -> await(stuck.commit(Map.of("next", "2"))))
-                .hasMessageContaining("was not through after 5 s");
+                .hasMessageContaining("did not complete within 5 s");
         assertThat(positions().read(TenantId.DEFAULT, "slow")).isEmpty();
         Transaction next = await(producer.begin());
         await(next.enlist(List.of(new PartitionKey(topic().id(), 0))));

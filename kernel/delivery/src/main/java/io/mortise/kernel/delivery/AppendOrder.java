@@ -23,7 +23,7 @@ import java.util.WeakHashMap;
 public final class AppendOrder {
     private final Clock clock;
 
-    // Guarded by this. Writers and feeds keep their partition's entry alive.
+    // Guarded by this. Writers and feeds hold the strong references to their partition's entry.
     private final Map<PartitionKey, WeakReference<PartitionOrder>> partitions = new WeakHashMap<>();
     private final Map<TenantId, Set<FeedRunner>> runners = new HashMap<>();
 
@@ -33,7 +33,10 @@ public final class AppendOrder {
         this.clock = clock;
     }
 
-    /** Returns a stamp that is after all rounds so far and before the next. */
+    /**
+     * Returns a stamp that is higher than those of all previous rounds and lower than the next
+     * round's.
+     */
     long issued() {
         return issued;
     }
@@ -49,7 +52,8 @@ public final class AppendOrder {
         PartitionOrder partition = known == null ? null : known.get();
         if (partition == null) {
             partition = new PartitionOrder(topic, key);
-            partitions.remove(key); // The map must hold the key object that the value holds.
+            // The map must use the same key object that the value references.
+            partitions.remove(key);
             partitions.put(key, new WeakReference<>(partition));
         }
         return partition;
@@ -73,7 +77,10 @@ public final class AppendOrder {
         return stamp;
     }
 
-    /** Has a loop told of the first batch of each new partition, for which it may lack a feed. */
+    /**
+     * Registers a runner to be notified of the first batch of each new partition, for which it may
+     * not have a feed yet.
+     */
     synchronized void register(TenantId tenant, FeedRunner runner) {
         runners.computeIfAbsent(tenant, _ -> new LinkedHashSet<>()).add(runner);
     }

@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The open batches of one loop, at most one for each partition. They get one {@link OrderStamp} and
- * are appended together: at the end of the turn, when one is full, or when the ranks are used up.
- * Used on that loop.
+ * The open batches of one event loop, at most one for each partition. They share one {@link
+ * OrderStamp} and are appended together: at the end of the loop iteration, when one is full, or
+ * when the ranks are exhausted. Confined to that event loop.
  */
 final class AppendRound {
-    /** With this many batches, beginning them all again costs more than a header on each record. */
+    /**
+     * With this many open batches, starting a new round costs more than a header on each record.
+     */
     private static final int MANY_BATCHES = 16;
 
     private final LoopTurn turn;
@@ -79,7 +81,8 @@ final class AppendRound {
     }
 
     /**
-     * Defers a callback to {@link #runCallbacks}: it may publish, and other loops may be waiting.
+     * Defers a callback to {@link #runCallbacks}, because it may publish while other event loops
+     * are waiting to append.
      */
     void addCallback(Runnable callback) {
         callbacks.add(callback);

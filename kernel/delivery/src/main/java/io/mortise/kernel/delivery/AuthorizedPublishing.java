@@ -6,7 +6,10 @@ import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
-/** A client as it publishes what its protocol has judged by rules on other resources. */
+/**
+ * Wraps a client whose publishes the protocol has already authorized against rules for other
+ * resources, so that topic rules are not checked.
+ */
 record AuthorizedPublishing(Publishing client) implements Publishing {
     @Override
     public Principal principal() {

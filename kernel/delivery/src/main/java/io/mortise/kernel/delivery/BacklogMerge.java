@@ -12,8 +12,9 @@ import java.util.PriorityQueue;
 
 /**
  * Reads one subscriber's backlog from several partitions in the order of {@link
- * RecordView#mergeKey}. It remembers one key for each partition and no records: an input reads
- * until it meets a record that is not {@linkplain #admits admitted}. Used on the subscriber's loop.
+ * RecordView#mergeKey}. The merge stores one key for each partition and no records: an input reads
+ * until it reaches a record that is not {@linkplain #admits admitted}. Confined to the subscriber's
+ * event loop.
  */
 public final class BacklogMerge {
     private static final Logger LOG = LoggerFactory.getLogger(BacklogMerge.class);
@@ -21,7 +22,7 @@ public final class BacklogMerge {
     /** Bounds the memory of a subscriber that is behind in many partitions. */
     private static final int MAX_CONCURRENT_READS = 16;
 
-    /** A run leaves the loop to others after this many changes of partition. */
+    /** The maximum number of partition switches before a run yields the event loop. */
     private static final int MAX_SWITCHES = 1024;
 
     private static final long UNKNOWN = -1;
@@ -40,15 +41,18 @@ public final class BacklogMerge {
         /** Reads a bounded amount, and returns true if another step can follow at once. */
         public abstract boolean step();
 
-        /** Returns true while a read is in progress. Its completion causes another run. */
+        /**
+         * Returns true while a read is in progress. The completion of the read triggers another
+         * run.
+         */
         protected abstract boolean reading();
 
         /**
-         * Returns true if the partition is out of service, so that the others must not wait for it.
+         * Returns true if the partition is unavailable, so that other inputs must not wait for it.
          */
         protected abstract boolean isUnavailable();
 
-        /** Returns true if its records come before those of other inputs that have the same key. */
+        /** Returns true if this input's records precede those of other inputs with the same key. */
         protected boolean winsTies() {
             return false;
         }
@@ -58,19 +62,19 @@ public final class BacklogMerge {
             return bound;
         }
 
-        /** Notes the record that comes next. */
+        /** Sets the bound to the key of the next record. */
         protected final void nextIs(RecordView record) {
             bound = record.mergeKey();
             exact = true;
         }
 
-        /** Notes that the next record has changed to one that may be earlier. */
+        /** Resets the bound because the next record has changed and may have a lower key. */
         protected final void nextIsUnknown() {
             bound = UNKNOWN;
             exact = false;
         }
 
-        /** Notes a record that the input has passed without asking the merge. */
+        /** Raises the bound for a record that the input skipped without consulting the merge. */
         protected final void passed(RecordView record) {
             bound = Math.max(bound, record.orderStamp());
             exact = false;
@@ -158,7 +162,7 @@ public final class BacklogMerge {
         return second.winsTies() && !first.winsTies() ? second.bound - 1 : second.bound;
     }
 
-    /** Lets inputs look for their next record while the first one waits for a disk. */
+    /** Lets the other inputs find their next record while the first input waits for a disk read. */
     private static void findNextRecords(Collection<Input> inputs) {
         List<Input> unknown = inputs.stream().filter(it -> !it.exact).toList();
         long reads = 1 + unknown.stream().filter(Input::reading).count();
@@ -181,9 +185,7 @@ public final class BacklogMerge {
         }
     }
 
-    /**
-     * Returns true if an input may deliver its next record now. Otherwise a later run asks again.
-     */
+    /** Returns true if an input may deliver its next record now. Otherwise a later run retries. */
     public boolean admits(Input input, RecordView record) {
         input.nextIs(record);
         if (!input.equals(current) || input.bound > limit) {

@@ -5,19 +5,20 @@ package io.mortise.kernel.delivery;
 import java.util.Arrays;
 
 /**
- * The ranges of offsets in which the batches of one open transaction lie, so that a reader who goes
- * back for them need not read what others wrote in between. Bounded: where there are too many, the
- * closest are joined, and what lies between these is read in vain. One thread at a time.
+ * The offset ranges that contain the batches of one open transaction. A reader that rewinds to
+ * deliver the transaction uses them to skip the batches of other producers. When there are too many
+ * ranges, the closest are merged, and the batches between them are read unnecessarily. Not
+ * thread-safe.
  */
 final class BatchRanges {
-    /** They take 16 bytes each. */
+    /** The maximum number of ranges. Each takes 16 bytes. */
     static final int MOST = 4096;
 
     private long[] starts = new long[2];
     private long[] ends = new long[2];
     private int count;
 
-    /** Adds a batch behind all others; one that is not behind them is known already. */
+    /** Adds a batch after all known batches. An earlier batch is ignored as already known. */
     void add(long start, long end) {
         if (count > 0 && start <= ends[count - 1]) {
             ends[count - 1] = Math.max(ends[count - 1], end);
@@ -34,7 +35,7 @@ final class BatchRanges {
         count++;
     }
 
-    /** Closes the smaller half of the gaps. */
+    /** Merges ranges by closing the smaller half of the gaps between them. */
     private void joinClosest() {
         long[] gaps = new long[count - 1];
         Arrays.setAll(gaps, i -> starts[i + 1] - ends[i]);
@@ -53,7 +54,10 @@ final class BatchRanges {
         count = last + 1;
     }
 
-    /** The first offset in a range, at or past {@code from}; {@link Long#MAX_VALUE}: none. */
+    /**
+     * Returns the first offset at or after {@code from} that is in a range, or {@link
+     * Long#MAX_VALUE} if there is none.
+     */
     long next(long from) {
         int found = Arrays.binarySearch(ends, 0, count, from + 1);
         int range = found < 0 ? -found - 1 : found;

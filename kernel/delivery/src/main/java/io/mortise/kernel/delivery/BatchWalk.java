@@ -18,19 +18,20 @@ import io.netty.buffer.PooledByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the records of batches that were read from a partition, as messages. Markers and aborted
- * transactions are passed over, unless the visitor has its own rule; so is a batch that cannot be
- * decompressed, which is counted. Used on one loop, not reentrant.
+ * Iterates over the records of fetched batches and passes them to a visitor as messages.
+ * Transaction markers and aborted transactions are skipped unless the visitor decides otherwise. A
+ * batch that cannot be decompressed is skipped and counted. Confined to one event loop, and not
+ * reentrant.
  */
 final class BatchWalk {
     private static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
 
-    /** Whose records they are: what makes an address of a key. */
+    /** The partition that records come from, with the data needed to derive addresses from keys. */
     static final class Source {
         private final MessageBatches messages;
         private final byte[] topicName;
 
-        /** Whether a key is the whole address. */
+        /** True if a record key is the complete address. */
         private final boolean catchAll;
 
         Source(Partition partition) {
@@ -41,24 +42,22 @@ final class BatchWalk {
         }
     }
 
-    /** What a walk does with a batch. */
+    /** The action that a walk takes for a batch. */
     enum Verdict {
         SHOW,
         PASS,
-        /** The walk ends before it. */
+        /** Ends the walk before the batch. */
         STOP
     }
 
-    /** Sees the messages in order. */
+    /** Receives the messages of a walk in order. */
     interface Visitor {
-        /** What becomes of the batch at {@code index}. */
+        /** Returns the action to take for the batch at {@code index}. */
         default Verdict meets(Source source, ByteBuf batch, int index) {
             return source.messages.holds(batch, index) ? Verdict.SHOW : Verdict.PASS;
         }
 
-        /**
-         * @return false to end the walk before this record
-         */
+        /** Visits a record, and returns false to end the walk before this record. */
         boolean visit(RecordView record);
 
         /**
@@ -70,21 +69,21 @@ final class BatchWalk {
         }
     }
 
-    /** Knows which records are worth a look. */
+    /** Selects the records that a walk visits. */
     @FunctionalInterface
     interface Choice {
-        /** The first offset at or past {@code from} that is. */
+        /** Returns the first selected offset at or after {@code from}. */
         long next(long from);
     }
 
     /**
-     * Where an earlier walk was refused, so that the next one need not decode what lies before in
-     * the same batch.
+     * The position at which a visitor stopped an earlier walk, so that the next walk need not
+     * decode the preceding records of the same batch again.
      */
     static final class Bookmark {
         private long batch = -1;
 
-        /** The checksum of that batch: compaction may have written it again. */
+        /** The checksum of the bookmarked batch, which detects that compaction has rewritten it. */
         private int crc;
 
         private long offset;
@@ -92,7 +91,7 @@ final class BatchWalk {
         private int recordsLeft;
     }
 
-    /** A walk that stands before a record of a stamped batch. It borrows that batch. */
+    /** A walk that is suspended before a record of a stamped batch. The batch is borrowed. */
     record Suspension(RecordCursor cursor, long batchEnd) {}
 
     private @Nullable Suspension suspension;
@@ -102,34 +101,36 @@ final class BatchWalk {
             new Decompressor(PooledByteBufAllocator.DEFAULT, MAX_DECOMPRESSED_BYTES);
     private long unreadable;
 
-    /** Of the batch that is walked: one past its last offset. */
+    /** The end offset (exclusive) of the current batch. */
     private long end;
 
     private int refusedIndex;
     private int refusedLeft;
 
-    /** Batches passed over because they could not be read. */
+    /** Returns the number of batches that were skipped because they could not be read. */
     long unreadable() {
         return unreadable;
     }
 
-    /** The view that visitors see; free for other use outside a walk. */
+    /** Returns the view that is passed to visitors. The caller may reuse it between walks. */
     RecordView view() {
         return view;
     }
 
-    /** Shows all records from {@code from} on; as below. */
+    /**
+     * Visits all records starting at {@code from}, and returns the offset at which the walk ended.
+     */
     long walk(FetchedBatches batches, Source source, long from, long nowMillis, Visitor visitor) {
         return walk(batches, source, from, nowMillis, null, null, visitor);
     }
 
     /**
-     * Shows records from {@code from} on.
+     * Visits the records starting at {@code from}.
      *
-     * @param batches whose parts are all in memory; borrowed
-     * @param bookmark kept by a reader that stops and goes on, or null
-     * @param choice which of them; null: all
-     * @return where the walk ended: the offset that the visitor refused, or the end of the batches
+     * @param batches the borrowed batches, whose parts must all be in memory
+     * @param bookmark the bookmark of a reader that stops and resumes, or null
+     * @param choice selects the records to visit, or null for all
+     * @return the offset at which the visitor stopped the walk, or the end of the batches
      */
     long walk(
             FetchedBatches batches,

@@ -15,16 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * A {@link LogCursor} for threads that may block, with a position of its own. Used by one thread at
- * a time; any may ask for the position.
+ * A blocking {@link LogCursor} that tracks its own position. Not thread-safe, except that any
+ * thread may read the position.
  */
 public final class BlockingCursor implements LogCursor.Reader {
-    /** Hears of offsets that nobody can read any more. */
+    /** A callback for offsets that can no longer be read. */
     @FunctionalInterface
     public interface Lost {
-        /**
-         * @param to one past the last
-         */
+        /** Reports the lost offsets from {@code from} (inclusive) to {@code to} (exclusive). */
         void range(long from, long to);
     }
 
@@ -35,7 +33,9 @@ public final class BlockingCursor implements LogCursor.Reader {
     private volatile long position;
 
     /**
-     * @param fetchBytes what it reads at once
+     * Creates a cursor that reads up to the last stable offset.
+     *
+     * @param fetchBytes the number of bytes to request in each read
      */
     public BlockingCursor(
             Partition partition, Scheduler scheduler, long position, int fetchBytes, Lost lost) {
@@ -56,26 +56,26 @@ public final class BlockingCursor implements LogCursor.Reader {
         this.lost = lost;
     }
 
-    /** The next offset to read. */
+    /** Returns the next offset to read. */
     public long position() {
         return position;
     }
 
-    /** One past the last offset that may be read. */
+    /** Returns the end (exclusive) of the readable offsets. */
     public long end() {
         return cursor.end();
     }
 
-    /** What was read up to {@code offset} is done with. */
+    /** Advances the position to {@code offset}. A lower offset is ignored. */
     public void moveTo(long offset) {
         position = Math.max(position, offset);
     }
 
     /**
-     * Reads whole batches, the first being the one that holds the position; empty at the end. The
-     * caller closes them.
+     * Reads whole batches, starting with the one that contains the position. The result is empty at
+     * the end of the log. The caller must close it.
      *
-     * @throws RefusedException nothing can be read now
+     * @throws RefusedException if the log cannot be read now
      */
     public FetchedBatches read() {
         answer = new CompletableFuture<>();
@@ -88,7 +88,7 @@ public final class BlockingCursor implements LogCursor.Reader {
         }
     }
 
-    /** The same from anywhere, and so much. */
+    /** Sets the position and the fetch size, and then reads as [#read()] does. */
     FetchedBatches read(long offset, int maxBytes) {
         position = offset;
         fetchBytes = maxBytes;

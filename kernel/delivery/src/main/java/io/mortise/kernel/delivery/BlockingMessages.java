@@ -14,18 +14,21 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 
 /**
- * The batches of one partition that hold messages, for a thread that may block: in the order of
- * their offsets up to the first open transaction, or in {@link CommitOrder}. Used by one thread at
- * a time; any may ask for the end.
+ * A blocking reader of the batches of one partition that contain messages. It reads either in
+ * offset order up to the first open transaction, or in {@link CommitOrder}. Not thread-safe, except
+ * that any thread may read the end offset.
  */
 public final class BlockingMessages {
-    /** Sees batches. */
+    /** Receives the batches that were read. */
     @FunctionalInterface
     public interface Visitor {
         /**
-         * @param bytes borrowed; the batch lies at {@code index}
-         * @param from its records below this offset were seen before
-         * @param marker where its transaction was committed; -1 if it is read at its own place
+         * Visits one batch.
+         *
+         * @param bytes the borrowed buffer that contains the batch at {@code index}
+         * @param from the first offset to process; earlier records have already been visited
+         * @param marker the offset of the transaction's commit marker, or -1 if the batch is
+         *     delivered at its own offset
          */
         void batch(ByteBuf bytes, int index, long from, long marker) throws IOException;
     }
@@ -38,13 +41,15 @@ public final class BlockingMessages {
     private final BlockingCursor cursor;
     private final MessageBatches messages;
 
-    /** By offset, it is shown no batch and keeps the position only. */
+    /** In offset order, this object receives no batches and only tracks the position. */
     private final CommitOrder order;
 
     private int leaderEpoch = -1;
 
     /**
-     * @param fetchBytes what it reads at once
+     * Creates a reader that starts at {@code from}.
+     *
+     * @param fetchBytes the number of bytes to request in each read
      */
     public BlockingMessages(
             Partition partition,
@@ -72,18 +77,18 @@ public final class BlockingMessages {
     }
 
     /**
-     * Where to go on in the order of offsets, and miss nothing that comes behind a position in
-     * commit order: at the first record of a transaction that was passed over, if there is one.
-     * Reads the log from the position to its end.
+     * Converts a position in commit order to the offset at which a reader in offset order must
+     * resume so that it misses no record. If transactions were skipped, this is the first record of
+     * the earliest one. Reads the log from the position to its end.
      *
-     * @throws RefusedException nothing can be read now
+     * @throws RefusedException if the log cannot be read now
      */
     public static long firstOffsetToCome(
             Partition partition, Scheduler scheduler, LogPosition position) throws IOException {
         var log =
                 new BlockingMessages(
                         partition, false, scheduler, position, SCAN_BYTES, (_, _) -> {});
-        // Before the end is taken: what ends meanwhile lies below that.
+        // Read before the end offset, so that a transaction that ends in between is scanned.
         long[] first = {Math.min(position.recordOffset(), partition.lastStableOffset())};
         for (long end = log.end(); log.position().offset() < Math.min(end, log.end()); ) {
             log.read(
@@ -95,32 +100,35 @@ public final class BlockingMessages {
         return first[0];
     }
 
-    /** Behind all that was shown. */
+    /** Returns the position after all visited records. */
     public LogPosition position() {
         return order.position();
     }
 
-    /** What becomes visible below can be read. */
+    /** Returns the end offset (exclusive). Records that become visible below it can be read. */
     public long end() {
         return cursor.end();
     }
 
-    /** No transaction that it is known to come back to has records below. */
+    /**
+     * Returns the lowest offset of any transaction that this reader is known to rewind to later, or
+     * {@link Long#MAX_VALUE} in offset order.
+     */
     public long neededFrom() {
         return byOffset
                 ? Long.MAX_VALUE
                 : Math.min(order.firstPassed(), partition.lastStableOffset());
     }
 
-    /** The highest of the batches that were read; -1 if none was. */
+    /** Returns the highest leader epoch of the batches read so far, or -1 if none was read. */
     public int leaderEpoch() {
         return leaderEpoch;
     }
 
     /**
-     * Reads once, and shows what that brings.
+     * Performs one read and passes its batches to the visitor.
      *
-     * @throws RefusedException nothing can be read now
+     * @throws RefusedException if the log cannot be read now
      */
     public void read(Visitor visitor) throws IOException {
         int bytes = byOffset ? fetchBytes : order.beginRead(fetchBytes);
@@ -134,7 +142,7 @@ public final class BlockingMessages {
     }
 
     /**
-     * @return where it ended
+     * Visits the batches starting at {@code from}, and returns the offset at which the walk ended.
      */
     private long walk(FetchedBatches batches, long from, Visitor visitor) throws IOException {
         for (FetchedBatches.Part part : batches.parts()) {

@@ -8,7 +8,7 @@ import io.mortise.spi.broker.Subscription;
 
 import org.jspecify.annotations.Nullable;
 
-/** A filter and whose it is; told apart by identity. */
+/** An address filter and the subscriber that owns it. Instances are compared by identity. */
 public final class Bound {
     private final Subscriber subscriber;
     private final AddressFilter filter;
@@ -20,22 +20,22 @@ public final class Bound {
         this.subscription = subscription;
     }
 
-    /** Whose it is. */
+    /** Returns the subscriber that owns the filter. */
     public Subscriber subscriber() {
         return subscriber;
     }
 
-    /** The addresses that it is for. */
+    /** Returns the filter that selects the addresses. */
     public AddressFilter filter() {
         return filter;
     }
 
-    /** Whether it is not for what its own session publishes. */
+    /** Returns true if messages published by the subscriber's own session are excluded. */
     public boolean noLocal() {
         return subscription != null && subscription.noLocal();
     }
 
-    /** What else a session asks for with it; null for others. */
+    /** Returns the session's subscription options, or null if the subscriber is not a session. */
     public @Nullable Subscription subscription() {
         return subscription;
     }

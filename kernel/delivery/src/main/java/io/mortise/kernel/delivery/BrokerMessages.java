@@ -17,14 +17,19 @@ import io.mortise.spi.security.Principal;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
-/** Publishers and readers that share feeds and batches with the sessions of their loops. */
+/**
+ * Creates publishers and readers that share feeds and batches with the sessions on the same event
+ * loop.
+ */
 public final class BrokerMessages implements Messages {
     private final LoopContexts contexts;
     private final Topics topics;
     private final BooleanSupplier open;
 
     /**
-     * @param open whether publishers may be opened
+     * Creates the service.
+     *
+     * @param open returns true while publishers may be created
      */
     public BrokerMessages(LoopContexts contexts, Topics topics, BooleanSupplier open) {
         this.contexts = contexts;
@@ -37,7 +42,7 @@ public final class BrokerMessages implements Messages {
             Principal principal, String host, Executor loop, Runnable publishable) {
         if (!open.getAsBoolean()) {
             throw new RefusedException(
-                    Reason.NOT_READY, "publishing is not possible yet, or no more");
+                    Reason.NOT_READY, "cannot publish while the broker is starting or stopping");
         }
         return new PlainPublisher(contexts, principal, host, loop, publishable);
     }

@@ -10,16 +10,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * A message of a log as people and tools see it, whichever protocol it came by.
+ * A protocol-independent view of a stored message, for administrators and tools.
  *
- * @param address where it was published to
- * @param key of the record; null if it has none
- * @param value null if it has none: it deletes its key where the topic is compacted
- * @param headers without the broker's own
- * @param qos that it was published at; 1 for protocols that have none
- * @param expirySeconds lifetime as published; -1 for ever
+ * @param address the address that the message was published to
+ * @param key the record key, or null
+ * @param value the record value, or null for a tombstone, which deletes the key in a compacted
+ *     topic
+ * @param headers the headers, without the broker's reserved headers
+ * @param qos the QoS of the publish; 1 for protocols without QoS
+ * @param expirySeconds the lifetime as published, or -1 if the message never expires
  */
-@SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record BrowsedMessage(
         int partition,
         long offset,
@@ -31,7 +32,7 @@ public record BrowsedMessage(
         int qos,
         boolean retained,
         long expirySeconds) {
-    /** Bytes of the value. */
+    /** Returns the size of the value in bytes. */
     int size() {
         return value == null ? 0 : value.length;
     }

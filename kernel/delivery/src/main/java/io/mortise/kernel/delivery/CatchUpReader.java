@@ -16,29 +16,30 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * One session's own place in one partition while it does not keep up with the feed: reads the log
- * in {@link CommitOrder}, in bounded steps, and holds no records between them. Once it reaches the
- * feed's place the session is live again; the feed's and this reader's messages are never the same.
- * What {@link Postings} say that nobody wants it passes over. Used on the loop.
+ * Reads one partition for a session that has fallen behind the feed. It reads in {@link
+ * CommitOrder} in bounded steps, and retains no records between steps. When it reaches the feed's
+ * position, the session returns to live delivery; no message is delivered by both the feed and this
+ * reader. Records that the {@link Postings} rule out are skipped. Confined to the session's event
+ * loop.
  */
 public final class CatchUpReader extends BacklogMerge.Input implements LogCursor.Reader {
-    /** What became of an offer. */
+    /** The result of offering a message. */
     public enum Outcome {
-        /** It is done with, delivered or not wanted. */
+        /** The message was delivered or is not wanted. */
         DONE,
-        /** It must wait, and all behind it. */
+        /** The message and all later messages must wait. */
         WAIT
     }
 
-    /** The session. */
+    /** The session that receives the messages. */
     public interface Taker extends Subscriber {
-        /** Offers a message, in order. */
+        /** Offers the next message to the session. */
         Outcome take(CatchUpReader reader, RecordView record, Target target);
 
-        /** So many offsets went by retention before the session came to them. */
+        /** Reports the number of offsets that were lost to retention or damage before delivery. */
         void overtaken(long offsets);
 
-        /** Something was read: go on with the next step. */
+        /** Called when a read has completed and the next step can run. */
         void goOn();
     }
 
@@ -53,12 +54,12 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     private final CommitOrder order;
     private Set<Long> finished = Set.of();
 
-    /** What it looks for; null: it reads everything. */
+    /** The postings query for the session's filters, or null to read all records. */
     private @Nullable Selection selection;
 
     private int selectedAt = -1;
 
-    /** Where it asked the postings for more last. */
+    /** The offset for which indexing was last requested from the postings. */
     private long askedAt = -1;
 
     private long qos0Next;
@@ -66,14 +67,16 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     private int looked;
     private boolean stopped;
 
-    /** Asks the postings. */
+    /** True while the reader waits for the postings to index more records. */
     private boolean asking;
 
     private boolean ended;
 
     /**
-     * @param from what is done with
-     * @param qos0Next QoS 0 messages below it were delivered ahead, or missed
+     * Creates a reader.
+     *
+     * @param from the position up to which all records have been processed
+     * @param qos0Next the offset below which QoS 0 messages were delivered early or missed
      */
     public CatchUpReader(Taker taker, Feed feed, LogPosition from, long qos0Next) {
         this(taker, feed, new CommitOrder(from), qos0Next);
@@ -89,49 +92,53 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     }
 
     /**
-     * For one that cannot take what the feed is offering at this moment.
+     * Creates a reader for a session that cannot accept the record that the feed is offering.
      *
-     * @param from before that record; the feed's own position if it is offered early
+     * @param from the position before that record, or the feed's own position if the record is
+     *     offered before it is durable
      */
     public static CatchUpReader leaving(Taker taker, Feed feed, LogPosition from, long qos0Next) {
         return new CatchUpReader(taker, feed, feed.fork(from), qos0Next);
     }
 
-    /** Whose place in the log it competes with. */
+    /** Returns the feed that this reader is catching up with. */
     public Feed feed() {
         return feed;
     }
 
-    /** All that became visible below is done with. */
+    /** Returns the offset below which all records that became visible have been processed. */
     public long next() {
         return order.offset();
     }
 
-    /** What is done with: {@link #next}, and perhaps a part of a transaction there. */
+    /**
+     * Returns the reader's position: {@link #next}, and the progress within a transaction that
+     * commits there, if any.
+     */
     public LogPosition position() {
         return order.position();
     }
 
-    /** QoS 0 messages below it were delivered ahead, or missed. */
+    /** Returns the offset below which QoS 0 messages were delivered early or missed. */
     public long qos0Next() {
         return qos0Next;
     }
 
-    /** Passes over records that were finished out of order. */
+    /** Sets the offsets to skip because their delivery completed out of order. */
     public void passOver(Set<Long> offsets) {
         finished = new HashSet<>(offsets);
     }
 
-    /** Ends it: what is still being read is dropped. */
+    /** Closes the reader. The result of a read in progress is discarded. */
     public void end() {
         ended = true;
         cursor.close();
     }
 
-    /** Whether the session may be fed live again. */
+    /** Returns true if the session can return to live delivery. */
     public boolean caughtUp() {
         boolean level = next() == feed.committed() && !awaitsFeed() && !reading();
-        // A lagging feed must not offer QoS 0 messages that an earlier connection has passed over.
+        // A lagging feed must not offer QoS 0 messages that an earlier connection skipped.
         boolean pastMissed = !taker.keepsPosition() || next() >= qos0Next;
         return feed.closed() || (level && pastMissed && !hasRecordsAhead());
     }
@@ -159,9 +166,9 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     }
 
     /**
-     * Makes one step, as far as the session takes messages.
+     * Performs one read, and offers messages for as long as the session accepts them.
      *
-     * @return whether another step is worth making at once
+     * @return true if another step can follow immediately
      */
     @Override
     public boolean step() {
@@ -191,7 +198,10 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         }
     }
 
-    /** Nobody joins the feed in the middle of a transaction: it reads that one behind the feed. */
+    /**
+     * Returns true if the reader or the feed is in the middle of a transaction. A session cannot
+     * rejoin the feed there, so it reads the transaction after the feed has offered it.
+     */
     private boolean awaitsFeed() {
         return order.inTransaction() || next() == feed.committed() && feed.inTransaction();
     }
@@ -202,10 +212,12 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         return asking || cursor.reading();
     }
 
-    /** Neither retention nor damage waits for sessions. */
+    /**
+     * Skips offsets that retention deleted or that are damaged, even if they were not delivered.
+     */
     @Override
     public void lost(long from, long to) {
-        long lost = order.lose(Math.min(to, feed.committed())); // the feed passes over the rest
+        long lost = order.lose(Math.min(to, feed.committed())); // the feed skips the remainder
         if (lost > 0) {
             taker.overtaken(lost);
         }
@@ -218,7 +230,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         }
     }
 
-    /** It may have begun at an end that was not durable. */
+    /** Rewinds after a log truncation: the reader may have started at a non-durable offset. */
     private void followCut() {
         long end = cuts.cut();
         order.cut(end);
@@ -247,7 +259,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         return batches != null && show(batches);
     }
 
-    /** Whether it looks for something that postings can tell. */
+    /** Updates the selection, and returns true if the postings can narrow down the read. */
     private boolean select() {
         Interest interest = feed.owner().interest(taker);
         if (interest == null) {
@@ -255,7 +267,8 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         }
         if (interest.version() != selectedAt) {
             if (selection != null) {
-                order.forgetPassed(); // it has seen only what other filters matched
+                // the reader has only seen batches that the old filters matched
+                order.forgetPassed();
             }
             selectedAt = interest.version();
             selection = interest.in(feed, postings());
@@ -274,15 +287,13 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         return known == null ? from : known.next(from, feed.committed());
     }
 
-    /**
-     * @return whether it has to wait for what the postings say of the next record
-     */
+    /** Requests indexing if it is worthwhile, and returns true if the reader must wait for it. */
     private boolean findOut() {
         Selection known = selection;
         long next = next();
         boolean pays =
                 known != null
-                        && next != askedAt // that came to nothing
+                        && next != askedAt // the previous request for this offset had no result
                         && !known.knows(next)
                         && postings().worthwhile(next, feed.committed());
         if (pays) {
@@ -320,7 +331,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
                 cursor.keepRest(batches, order.next());
             }
         }
-        // Who began in the middle of a transaction keeps its position when it finds the marker.
+        // A reader that started inside a transaction keeps its position when it finds the marker.
         return !position().equals(before) || order.next() != readFrom;
     }
 
@@ -344,12 +355,12 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
             goOn();
             return;
         }
-        select(); // a filter may have come meanwhile
+        select(); // a filter may have been added during the read
         feed.owner().beginRun();
         boolean moved = show(batches);
         feed.owner().endRun();
         if (moved || !stopped) {
-            taker.goOn(); // otherwise what it waits for says when to go on
+            taker.goOn(); // otherwise the event that the session waits for resumes the reader
         }
     }
 
@@ -389,7 +400,8 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
                         .poll(feed.partition(), from, LogReader.STEP_BYTES, Visibility.SEQUENCED);
         try (batches) {
             if (batches == null || batches.sizeInBytes() == 0) {
-                feed.awaitChange(this, feed.visibleEnd()); // They are read when they are visible.
+                // The records are read once they are visible.
+                feed.awaitChange(this, feed.visibleEnd());
 
                 return false;
             }
@@ -421,7 +433,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         return target == null || taker.take(this, record, target) == Outcome.DONE;
     }
 
-    /** Sees what the feed has offered already. */
+    /** Visits the records that the feed has already offered. */
     private final class Visible implements BatchWalk.Visitor {
         @Override
         public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {

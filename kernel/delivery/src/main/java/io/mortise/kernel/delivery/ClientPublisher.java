@@ -11,8 +11,8 @@ import io.mortise.spi.security.Security;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes for one client, with a session or without: counts what holds it up, and knows when all
- * that it published has its place. Used on its loop.
+ * Publishes for one client, with or without a session. Tracks the client's backpressure, and
+ * detects when all its messages have been assigned offsets. Confined to the client's event loop.
  */
 public final class ClientPublisher implements Publishing {
     private final LoopContext context;
@@ -22,18 +22,21 @@ public final class ClientPublisher implements Publishing {
     private @Nullable Runnable settled;
     private int stalls;
 
-    /** Who publishes. */
+    /** The publishing client. */
     public interface Client extends Security.Client {
         /** See {@link Publishing#origin}. */
         default byte @Nullable [] origin() {
             return null;
         }
 
-        /** Publishes are welcome again. */
+        /** Called when backpressure ends and the client may publish again. */
         void publishesAgain();
     }
 
-    /** Joins what {@code client} publishes with what others of its tenant do on the same loop. */
+    /**
+     * Creates a publisher that batches the messages of {@code client} with those of other clients
+     * of the same tenant and event loop.
+     */
     public ClientPublisher(LoopContext context, Client client) {
         this.context = context;
         this.client = client;
@@ -56,8 +59,8 @@ public final class ClientPublisher implements Publishing {
 
     /**
      * Runs a change of the client's subscriptions after its earlier publishes have been appended
-     * and offered to it, and before its later ones. Unless one of them has to wait, it runs at
-     * once.
+     * and offered to it, and before its later publishes. The change runs immediately unless an
+     * earlier publish has to wait.
      */
     public void runInOrder(Subscriber subscriber, Runnable change) {
         if (sequence.isWaiting()) {
@@ -82,13 +85,14 @@ public final class ClientPublisher implements Publishing {
                 this, () -> context.delivery.runner().afterOffering(subscriber, runAndRelease));
     }
 
-    /** Whether more publishes are welcome. */
+    /** Returns true if the client may publish more, or false while it is under backpressure. */
     public boolean publishable() {
         return stalls == 0;
     }
 
     /**
-     * Nothing more is published; {@code then} runs when everything has its place, or was refused.
+     * Runs {@code then} when every published message has been assigned an offset or was refused.
+     * The client must not publish after this call.
      */
     public void settle(Runnable then) {
         settled = then;

@@ -5,8 +5,8 @@ package io.mortise.kernel.delivery;
 
 import io.mortise.spi.security.Security;
 
-/** A connected session: the rules are asked what it may read. */
+/** A subscriber that is a connected session. Its reads are checked against the access rules. */
 public interface ClientSubscriber extends Subscriber, Security.Client {
-    /** Its id in UTF-8; not to be changed. */
+    /** Returns the client id in UTF-8. The caller must not modify the array. */
     byte[] clientId();
 }

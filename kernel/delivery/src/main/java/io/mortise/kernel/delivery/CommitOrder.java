@@ -14,34 +14,35 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * One reader's way through a log in the order in which messages become visible. It passes over the
- * batches of transactions; at a commit marker it goes back to the transaction's first record, shows
- * that producer's batches up to the marker, and goes on behind it. So an open transaction holds
- * back nothing, and a {@link LogPosition} is all that has to be kept. One thread at a time.
+ * Tracks one reader's progress through a log in the order in which messages become visible. The
+ * reader skips transactional batches. At a commit marker it rewinds to the transaction's first
+ * record, delivers that producer's batches up to the marker, and continues after the marker. An
+ * open transaction therefore blocks no other records, and a {@link LogPosition} is the only state
+ * that must be stored. Not thread-safe.
  */
 final class CommitOrder {
     /** The commit marker at {@code offset}. */
     private record Commit(long offset, long producerId, long firstOffset) {}
 
-    // The position.
+    // The current position; see {@link LogPosition}.
     private long offset;
     private long within;
 
-    /** The transaction that is being shown; null while it goes along the log. */
+    /** The transaction that is being delivered, or null while the reader moves forward normally. */
     private @Nullable Commit inside;
 
-    /** The marker at which the last walk ended. */
+    /** The commit marker at which the last walk ended, or null. */
     private @Nullable Commit met;
 
-    /** Where the batches lie that it passed over, by producer, until their marker. */
+    /** The offset ranges of skipped batches by producer id, kept until the producer's marker. */
     private Map<Long, BatchRanges> passed = Map.of();
 
-    /** Of batches below, {@link #passed} knows nothing. */
+    /** The offset below which {@link #passed} has no information. */
     private long passedFrom;
 
     private int stepBytes = LogReader.STEP_BYTES;
 
-    // Of the last read.
+    // The number of bytes of the last read that were used.
     private int usedBytes;
     private boolean wentBack;
 
@@ -52,8 +53,9 @@ final class CommitOrder {
     }
 
     /**
-     * For a reader that stays at the record which this one is showing. The two share what they know
-     * of open transactions: the other never overtakes this one, so it adds nothing to that.
+     * Creates a copy for a reader that stops at the record being delivered. Both instances share
+     * the ranges of open transactions. This is safe because the copy never overtakes this instance,
+     * and so never adds to those ranges.
      */
     CommitOrder fork(LogPosition shown) {
         var fork = new CommitOrder(shown);
@@ -67,32 +69,35 @@ final class CommitOrder {
         return new LogPosition(offset, within);
     }
 
-    /** All that became visible below was shown. */
+    /** Returns the offset below which all records that became visible have been delivered. */
     long offset() {
         return offset;
     }
 
-    /** Whether it is in the middle of the transaction whose marker lies at {@link #offset}. */
+    /** Returns true if the reader is inside the transaction whose marker is at {@link #offset}. */
     boolean inTransaction() {
         return within != LogPosition.OUTSIDE;
     }
 
-    /** Where to read on. */
+    /** Returns the next offset to read. */
     long next() {
         return inside == null ? offset : within;
     }
 
-    /** The first batch that it passed over and may come back to; {@link Long#MAX_VALUE}: none. */
+    /**
+     * Returns the offset of the first skipped batch that the reader may rewind to, or {@link
+     * Long#MAX_VALUE} if there is none.
+     */
     long firstPassed() {
         return passed.values().stream().mapToLong(it -> it.next(0)).min().orElse(Long.MAX_VALUE);
     }
 
-    /** Whether {@link #next} lies back in a transaction. */
+    /** Returns true if the reader has rewound, so that {@link #next} is inside a transaction. */
     boolean back() {
         return inside != null;
     }
 
-    /** Tells a record that is shown now where it became visible. */
+    /** Sets the offset at which the record being delivered became visible. */
     void label(RecordView record) {
         if (inside != null) {
             record.committedAt(offset);
@@ -100,8 +105,9 @@ final class CommitOrder {
     }
 
     /**
-     * Begins a read, and says how much to ask for. While it jumps about in the log, that is twice
-     * what was of use last time: so what is read stays in proportion to what is shown.
+     * Begins a read and returns the number of bytes to request. While the reader seeks back and
+     * forth, this is twice the number of bytes used from the previous read, which keeps the bytes
+     * read proportional to the bytes delivered.
      */
     int beginRead(int mostBytes) {
         int earned = wentBack ? usedBytes : Math.max(usedBytes, stepBytes);
@@ -112,9 +118,10 @@ final class CommitOrder {
     }
 
     /**
-     * Judges the batch at {@code index}, the next of a walk that began at {@link #next}.
+     * Returns the action for the batch at {@code index}, which is the next batch of a walk that
+     * started at {@link #next}.
      *
-     * @param limit no transaction is looked at from this offset on
+     * @param limit the offset from which a transactional batch or marker ends the walk
      */
     Verdict meets(ByteBuf bytes, int index, long limit) {
         Commit commit = inside;
@@ -157,7 +164,8 @@ final class CommitOrder {
         }
         long first = TransactionMarker.firstOffset(bytes, index);
         if (first == TransactionMarker.NO_FIRST_OFFSET) {
-            // Where the marker does not say, it is the rest of what was begun or passed over.
+            // Without a first offset in the marker, continue the transaction or scan the skipped
+            // range.
             first = inTransaction() && base == offset ? within : passedFrom;
         }
         met = new Commit(base, producerId, first);
@@ -179,7 +187,7 @@ final class CommitOrder {
         return own ? Verdict.SHOW : Verdict.PASS;
     }
 
-    /** The first offset at or past {@code from} that may be the transaction's. */
+    /** Returns the first offset at or after {@code from} that may belong to the transaction. */
     private long nextOf(Commit commit, long from) {
         if (from < passedFrom) {
             return from;
@@ -194,7 +202,7 @@ final class CommitOrder {
         }
     }
 
-    /** Nothing is left to show from {@link #next} to below {@code end}. */
+    /** Marks the offsets from {@link #next} to {@code end} (exclusive) as processed. */
     void doneBelow(long end) {
         if (inside != null) {
             within = Math.max(within, end);
@@ -205,9 +213,11 @@ final class CommitOrder {
     }
 
     /**
-     * A walk over {@code batches} has ended at {@code end}, and nothing is left to show below.
+     * Advances the position after a walk has processed {@code batches} up to {@code end}
+     * (exclusive).
      *
-     * @return whether a transaction began or ended there, and these batches hold what comes next
+     * @return true if a transaction began or ended there and the same batches contain the next
+     *     offset to read
      */
     boolean walked(FetchedBatches batches, long end) {
         return moveTo(end) && next() >= batches.baseOffset() && next() < batches.nextOffset();
@@ -237,9 +247,9 @@ final class CommitOrder {
     }
 
     /**
-     * Nobody can read what lies below {@code end}.
+     * Skips the offsets below {@code end}, which can no longer be read.
      *
-     * @return how many offsets it passes over for that
+     * @return the number of skipped offsets
      */
     long lose(long end) {
         long lost = (inside == null ? end : Math.min(end, offset)) - next();
@@ -247,11 +257,14 @@ final class CommitOrder {
             return 0;
         }
         moveTo(end);
-        forgetPassed(); // markers may be among what is lost
+        forgetPassed(); // the lost range may have contained markers
         return lost;
     }
 
-    /** The log was cut at {@code end}; {@link Long#MAX_VALUE}: it was not. */
+    /**
+     * Rewinds after the log was truncated to {@code end}. {@link Long#MAX_VALUE} means no
+     * truncation.
+     */
     void cut(long end) {
         if (end <= offset) {
             offset = end;
@@ -263,7 +276,9 @@ final class CommitOrder {
         }
     }
 
-    /** What it has passed over may not be all that is wanted of the transactions that are open. */
+    /**
+     * Discards the ranges of skipped batches, because they may be incomplete for open transactions.
+     */
     void forgetPassed() {
         passed = Map.of();
         passedFrom = offset;

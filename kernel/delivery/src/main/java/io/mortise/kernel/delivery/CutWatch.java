@@ -5,21 +5,24 @@ package io.mortise.kernel.delivery;
 
 import io.mortise.spi.broker.Partition;
 
-/** Notices that a log failed and was cut to its durable end: its offsets are given again. */
+/**
+ * Detects that a log was truncated to its durable end after a failure, so that offsets are reused.
+ */
 public final class CutWatch {
     private final Partition partition;
     private int epoch;
 
-    /** Watches from now on. */
+    /** Creates a watch that starts at the partition's current leader epoch. */
     public CutWatch(Partition partition) {
         this.partition = partition;
         this.epoch = partition.leaderEpoch();
     }
 
     /**
-     * Where the epoch ended that was known at the last call, if that is over.
+     * Checks whether the leader epoch has changed since the previous call.
      *
-     * @return {@link Long#MAX_VALUE} if nothing was cut
+     * @return the end offset of the previous epoch, or {@link Long#MAX_VALUE} if there was no
+     *     truncation
      */
     public long cut() {
         int now = partition.leaderEpoch();

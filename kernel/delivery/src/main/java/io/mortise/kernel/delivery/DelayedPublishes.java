@@ -21,8 +21,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Has publishes held that are not due yet, by their own time or by their topic's delay. Their
- * publisher stops reading until they are durable. Used on one loop.
+ * Stores publishes as held messages if their own due time or their topic's delay postpones them.
+ * The publisher is under backpressure until they are durable. Confined to one event loop.
  */
 final class DelayedPublishes {
     static final String OWNER = "publishers";
@@ -36,19 +36,21 @@ final class DelayedPublishes {
     }
 
     /**
-     * @param headers of its message
+     * Stores a publish as a held message, or refuses it if it is retained or exactly-once.
+     *
+     * @param headers the encoded headers of the message
      */
     void hold(Placement place, Publish publish, MessageHeaders headers, long nowMillis) {
         PartitionWriter writer = place.writer;
         if (publish.exactlyOnce() != null || publish.message().retained()) {
-            // Both are found again after a crash by their place in the topic's log.
+            // Crash recovery finds both kinds of message by their offset in the topic's log.
             var refusal =
                     new Refusal(
                             Reason.UNSUPPORTED,
                             "topic '"
                                     + writer.topic().name()
-                                    + "' delays its messages: they cannot be retained, nor have QoS"
-                                    + " 2 in a session that is kept");
+                                    + "' delays its messages, so it accepts neither retained"
+                                    + " messages nor QoS 2 messages from a persistent session");
             turn.execute(() -> publish.refuse(refusal));
             return;
         }

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Everything that one event loop does for the subscribers of one tenant: its subscription index and
- * its feeds. Used on that loop only.
+ * The delivery state of one tenant on one event loop: the subscription index and the feeds.
+ * Confined to that event loop.
  */
 public final class DeliveryLoop {
     private static final int CACHED_MATCHES = 8192;
@@ -42,7 +42,7 @@ public final class DeliveryLoop {
     private final List<Subscriber> touched = new ArrayList<>();
     private @Nullable Subscriber lastTouched;
 
-    /** Those that keep a position, with what they want. */
+    /** The subscribers that keep a position, with their filters. */
     private final Map<Subscriber, Interest> keepers = new HashMap<>();
 
     private final Set<Subscriber> uncommittedReaders = new HashSet<>();
@@ -58,27 +58,30 @@ public final class DeliveryLoop {
         this.feeds = new Feeds(this, services.topics());
     }
 
-    /** The tenant whose topics it reads. */
+    /** Returns the tenant whose topics this loop reads. */
     public TenantId tenant() {
         return tenant;
     }
 
-    /** How far its feeds look: {@code SEQUENCED} if any subscriber may keep no position. */
+    /**
+     * Returns the visibility of the feeds: {@code SEQUENCED} if subscribers without a position are
+     * allowed.
+     */
     Visibility sees() {
         return sees;
     }
 
-    /** The loop's turn. */
+    /** Returns the end-of-iteration task queue of the event loop. */
     public LoopTurn turn() {
         return turn;
     }
 
-    /** What the broker lends. */
+    /** Returns the broker services that delivery uses. */
     public DeliveryServices services() {
         return services;
     }
 
-    /** Which partitions are read for whom. */
+    /** Returns the feeds of this loop. */
     public Feeds feeds() {
         return feeds;
     }
@@ -95,12 +98,12 @@ public final class DeliveryLoop {
         return walk;
     }
 
-    /** Wall time of the run under way. */
+    /** Returns the wall-clock time at which the current run began, in milliseconds. */
     public long nowMillis() {
         return nowMillis;
     }
 
-    /** What a subscriber wants; null if it keeps no position. */
+    /** Returns the filters of a subscriber, or null if it keeps no position. */
     @Nullable Interest interest(Subscriber subscriber) {
         return keepers.get(subscriber);
     }
@@ -109,14 +112,14 @@ public final class DeliveryLoop {
         return !keepers.isEmpty();
     }
 
-    /** Adds a session; it has no subscription yet. */
+    /** Registers a subscriber that has no subscriptions yet. */
     public void join(Subscriber subscriber) {
         if (subscriber.keepsPosition()) {
             keepers.put(subscriber, new Interest());
         }
     }
 
-    /** Takes back {@link #join}. The caller removes the subscriptions. */
+    /** Reverses {@link #join}. The caller must remove the subscriptions. */
     public void leave(Subscriber subscriber) {
         keepers.remove(subscriber);
         uncommittedReaders.remove(subscriber);
@@ -154,12 +157,14 @@ public final class DeliveryLoop {
         }
     }
 
-    /** Adds a session's subscription; live from now on. */
+    /** Adds a session's subscription, which takes effect immediately. */
     public Bound subscribe(ClientSubscriber subscriber, Subscription subscription) {
         return add(new Bound(subscriber, subscription.filter(), subscription));
     }
 
-    /** Adds a filter of one that is no session; live from now on. */
+    /**
+     * Adds a filter for a subscriber that is not a session. The filter takes effect immediately.
+     */
     public Bound subscribe(Subscriber subscriber, AddressFilter filter) {
         return add(new Bound(subscriber, filter, null));
     }
@@ -184,7 +189,9 @@ public final class DeliveryLoop {
         feeds.remove(bound.filter());
     }
 
-    /** Begins a run of offers, which {@link #endRun} ends with a flush of whom it touched. */
+    /**
+     * Begins a run of offers. {@link #endRun} ends the run and flushes the affected subscribers.
+     */
     public void beginRun() {
         nowMillis = services.clock().wallMillis();
     }
@@ -196,7 +203,7 @@ public final class DeliveryLoop {
         touched(subscriber);
     }
 
-    /** Has {@code subscriber} flushed at the end of the run. */
+    /** Marks {@code subscriber} to be flushed at the end of the run. */
     public void touched(Subscriber subscriber) {
         if (!subscriber.equals(lastTouched)) {
             lastTouched = subscriber;
@@ -204,7 +211,7 @@ public final class DeliveryLoop {
         }
     }
 
-    /** Ends a run. */
+    /** Ends a run of offers and flushes the affected subscribers. */
     public void endRun() {
         lastTouched = null;
         for (int i = 0; i < touched.size(); i++) {
@@ -222,12 +229,14 @@ public final class DeliveryLoop {
         return match;
     }
 
-    /** What a subscriber's present subscriptions make of a message; null if it matches none. */
+    /**
+     * Returns the subscriber's delivery options for a message, or null if no subscription matches.
+     */
     public @Nullable Target target(RecordView record, Subscriber subscriber) {
         return match(record).targetOf(subscriber);
     }
 
-    /** Delivers a message that is in no log to whoever is live here. */
+    /** Delivers a message that is not stored in a log to the live subscribers of this loop. */
     public void deliverUnstored(ByteBuf single) {
         if (index.size() == 0) {
             return;
@@ -246,7 +255,7 @@ public final class DeliveryLoop {
         endRun();
     }
 
-    /** Runs {@code task} on the loop after a pause: what failed is tried again. */
+    /** Runs {@code task} on the event loop after the retry delay. */
     public void later(Runnable task) {
         reader.later(task);
     }

@@ -6,26 +6,29 @@ package io.mortise.kernel.delivery;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Partition.Visibility;
 
-/** Makes what a loop needs to publish and to deliver. */
+/** A factory for the publishing and delivery components of an event loop. */
 public final class DeliveryLoops {
     private final DeliveryServices services;
 
-    /** Everything stands on {@code services}. */
+    /** Creates a factory whose components use {@code services}. */
     public DeliveryLoops(DeliveryServices services) {
         this.services = services;
     }
 
-    /** For the subscribers of a tenant on a loop. */
+    /** Creates the delivery state for the subscribers of one tenant on one event loop. */
     public DeliveryLoop delivery(TenantId tenant, LoopTurn turn) {
         return new DeliveryLoop(services, tenant, turn, Visibility.SEQUENCED);
     }
 
-    /** The same where every subscriber keeps its position: what nobody may see yet is no news. */
+    /**
+     * Creates delivery state for subscribers that all keep a position. Its feeds are not woken for
+     * records that are not visible yet.
+     */
     public DeliveryLoop committedDelivery(TenantId tenant, LoopTurn turn) {
         return new DeliveryLoop(services, tenant, turn, Visibility.COMMITTED);
     }
 
-    /** For the publishers of a tenant on a loop. */
+    /** Creates the publisher for the clients of one tenant on one event loop. */
     public Publisher publisher(
             TenantId tenant,
             LoopTurn turn,

@@ -16,15 +16,15 @@ import io.netty.buffer.PooledByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What delivery borrows from the broker.
+ * The broker services that delivery depends on.
  *
- * @param buffers where batches on their way into a log are built
- * @param postings lets readers that are behind pass over what they do not want
- * @param held where delayed messages wait; null: they are appended at once, and queues alone hold
- *     them back
+ * @param buffers allocates the buffers in which batches are built
+ * @param postings lets lagging readers skip records that their filters cannot match
+ * @param held stores delayed messages; if null, they are appended immediately and only queues delay
+ *     them
  * @param memory decides whether clients may create new state
  * @param order orders the appends to all partitions
- * @param readAhead keeps what readers have loaded from a disk and not used yet
+ * @param readAhead caches batches that readers have loaded from disk and not used yet
  */
 public record DeliveryServices(
         Topics topics,
@@ -37,7 +37,7 @@ public record DeliveryServices(
         MemoryBudget memory,
         AppendOrder order,
         ReadAheadCache readAhead) {
-    /** With unlimited memory. */
+    /** Creates the services with an unlimited memory budget. */
     public DeliveryServices(
             Topics topics,
             Security security,
@@ -59,7 +59,7 @@ public record DeliveryServices(
                 new ReadAheadCache(clock));
     }
 
-    /** Without a place for delayed messages. */
+    /** Creates the services without a store for delayed messages. */
     public DeliveryServices(
             Topics topics,
             Security security,
@@ -70,13 +70,13 @@ public record DeliveryServices(
         this(topics, security, clock, scheduler, buffers, postings, null);
     }
 
-    /** With Netty's pooled buffers. */
+    /** Creates the services with Netty's pooled allocator and no store for delayed messages. */
     public DeliveryServices(
             Topics topics, Security security, Clock clock, Scheduler scheduler, Postings postings) {
         this(topics, security, clock, scheduler, PooledByteBufAllocator.DEFAULT, postings);
     }
 
-    /** The same with a place for delayed messages. */
+    /** Returns the same services with a store for delayed messages. */
     public DeliveryServices with(HeldMessages delayed) {
         return new DeliveryServices(
                 topics, security, clock, scheduler, buffers, postings, delayed, memory, order,

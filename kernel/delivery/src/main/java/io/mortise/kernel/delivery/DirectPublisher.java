@@ -34,8 +34,8 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Publishes for callers of the administration as a session would, without one. Any thread; messages
- * keep the order of calls of one thread.
+ * Publishes messages for the admin API in the same way as a session does. Thread-safe; messages
+ * from one thread keep the order of the calls.
  */
 public final class DirectPublisher {
     private final LoopContexts contexts;
@@ -46,7 +46,7 @@ public final class DirectPublisher {
     private final AppendOrder order;
     private final @Nullable HeldMessages held;
 
-    /** Refuses while {@code open} is false. */
+    /** Creates a publisher that refuses publishes while {@code open} returns false. */
     public DirectPublisher(LoopContexts contexts, DeliveryServices services, BooleanSupplier open) {
         this.contexts = contexts;
         this.open = open;
@@ -58,22 +58,23 @@ public final class DirectPublisher {
     }
 
     /**
-     * Where a message went.
+     * The location of a published message.
      *
-     * @param topic null if it was not stored: {@code $} topics reach who listens now
-     * @param partition -1 likewise
-     * @param offset -1 likewise
+     * @param topic the topic, or null if the message was not stored because {@code $} addresses
+     *     only reach connected subscribers
+     * @param partition the partition, or -1 if the message was not stored
+     * @param offset the offset, or -1 if the message was not stored
      */
     public record Published(@Nullable Topic topic, int partition, long offset) {}
 
     /**
-     * Publishes, if the rules let the principal.
+     * Publishes a message if the access rules allow the principal to.
      *
-     * @param host where it asks from
-     * @param message its payload is taken
-     * @param sequence orders the messages of one request, whatever their topics
-     * @return completes once it is as durable as its topic asks, or fails with a {@link
-     *     RefusedException}
+     * @param host the host that the request came from
+     * @param message the message; ownership of its payload passes to this method
+     * @param sequence orders the messages of one request across topics
+     * @return a stage that completes when the message meets its topic's durability, or fails with a
+     *     {@link RefusedException}
      */
     public CompletionStage<Published> publish(
             Principal principal, String host, Message message, PublishSequence sequence) {
@@ -82,7 +83,8 @@ public final class DirectPublisher {
             message.payload().release();
             answer.completeExceptionally(
                     new RefusedException(
-                            Reason.NOT_READY, "publishing is not possible yet, or no more"));
+                            Reason.NOT_READY,
+                            "cannot publish while the broker is starting or stopping"));
             return answer;
         }
         loop.execute(() -> publish(new Caller(principal, host, sequence), message, answer));
@@ -105,11 +107,11 @@ public final class DirectPublisher {
     }
 
     /**
-     * Appends, unjudged, a record that no address leads to: one without a value, with a key that is
-     * no text, or to a partition of the caller's choice. The topic's delay holds for it.
+     * Appends a record that cannot be published by address: one without a value, with a binary key,
+     * or for an explicit partition. Access rules are not checked. The topic's delay applies.
      *
-     * @param partition -1: as Kafka's clients place the key
-     * @param value taken; null: the record has none
+     * @param partition the partition, or -1 to choose it from the key as Kafka clients do
+     * @param value the value, or null for none; ownership passes to this method
      */
     public CompletionStage<Published> append(
             Topic topic,
@@ -207,12 +209,12 @@ public final class DirectPublisher {
 
         @Override
         public void stalled() {
-            // requests are few, and their callers wait for answers
+            // No backpressure is needed: requests are few, and callers wait for the response.
         }
 
         @Override
         public void resumed() {
-            // nobody was held up
+            // Nothing to resume, because stalled() applies no backpressure.
         }
     }
 }

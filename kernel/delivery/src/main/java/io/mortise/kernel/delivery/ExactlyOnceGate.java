@@ -7,13 +7,13 @@ import io.mortise.spi.broker.Topic;
 
 import java.util.function.LongConsumer;
 
-/** What must be durable before an exactly-once publish may get its place. */
+/** Delays an exactly-once publish until the state that must precede its append is durable. */
 public interface ExactlyOnceGate {
     /**
-     * Runs {@code then} on the turn's loop, at once if nothing is missing; in the order of calls
-     * for one partition.
+     * Runs {@code then} on the event loop of {@code turn} once the required state is durable, or
+     * immediately if it already is. Callbacks for one partition run in the order of the calls.
      *
-     * @param then given the generation that this publish is counted in
+     * @param then receives the generation that this publish belongs to
      */
     void before(LoopTurn turn, Topic topic, int partition, LongConsumer then);
 }

@@ -19,10 +19,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * One partition's way to the live subscribers of one loop: what is visible goes to all of them, in
- * {@link CommitOrder}, and QoS 0 messages go ahead to those that keep no position. It decodes each
- * record once for all, and takes turns with other feeds as the {@link FeedRunner} decides. Used on
- * that loop.
+ * Delivers new records of one partition to the live subscribers on one event loop. Visible records
+ * go to all subscribers in {@link CommitOrder}. QoS 0 messages go to subscribers that keep no
+ * position before they are durable. Each record is decoded once for all subscribers, and the {@link
+ * FeedRunner} schedules the feeds. Confined to that event loop.
  */
 public final class Feed implements LogCursor.Reader {
 
@@ -42,27 +42,27 @@ public final class Feed implements LogCursor.Reader {
 
     private long sequenced;
 
-    /** What lies between these was QoS 0 alone and handed out: nothing is left to do there. */
+    /** The bounds of a range that contains only QoS 0 messages that were already offered. */
     private long doneFrom;
 
     private long doneTo;
 
-    /** Readers that cannot go on before the feed does, or before more is visible. */
+    /** The readers that wait for the feed to advance or for more records to become visible. */
     private Set<CatchUpReader> waiting = Set.of();
 
-    // Where the feed was then, and where what is visible ended.
+    // The feed's offset and the visible end offset at the time when the readers began to wait.
     private long waitingAt;
     private long waitingEnd;
 
-    /** No transaction that is still to be offered has records below. */
+    /** A lower bound for the offsets of all transactions that have yet to be offered. */
     private long neededFrom;
 
-    /** The same once the feed has come to {@link #stableUntil}. */
+    /** The value of {@link #neededFrom} once the feed has reached {@link #stableUntil}. */
     private long stableFrom;
 
     private long stableUntil;
 
-    /** Batches from a disk, between their arrival and the run that offers them. */
+    /** Batches loaded from disk that the next run will offer, or null. */
     private @Nullable FetchedBatches loaded;
 
     private boolean closed;
@@ -88,17 +88,17 @@ public final class Feed implements LogCursor.Reader {
         goOn();
     }
 
-    /** The topic it reads. */
+    /** Returns the topic that this feed reads. */
     public Topic topic() {
         return topic;
     }
 
-    /** The partition it reads. */
+    /** Returns the partition that this feed reads. */
     public Partition partition() {
         return partition;
     }
 
-    /** Names that partition. */
+    /** Returns the key of the partition that this feed reads. */
     public PartitionKey key() {
         return key;
     }
@@ -107,32 +107,41 @@ public final class Feed implements LogCursor.Reader {
         return source;
     }
 
-    /** Everything that became visible below was offered to every live subscriber. */
+    /**
+     * Returns the offset below which all visible records have been offered to all live subscribers.
+     */
     public long committed() {
         return order.offset();
     }
 
-    /** How far it has come: to {@link #committed}, and perhaps into a transaction there. */
+    /**
+     * Returns the feed's position: {@link #committed}, and the progress within a transaction that
+     * commits there, if any.
+     */
     public LogPosition position() {
         return order.position();
     }
 
-    /** Whether it has offered a part of the transaction whose marker is at {@link #committed}. */
+    /**
+     * Returns true if the feed has offered part of the transaction whose marker is at {@link
+     * #committed}.
+     */
     public boolean inTransaction() {
         return order.inTransaction();
     }
 
-    /** For a reader that stays at the record which is being offered. */
+    /** Returns a copy of the commit order for a reader that stops at the record being offered. */
     CommitOrder fork(LogPosition offered) {
         return order.fork(offered);
     }
 
     /**
-     * Nothing that is still to be offered lies below, transactions that are open included. Of a
-     * feed that lags, this moves from one call to the next.
+     * Returns a lower bound for the offsets that have yet to be offered, including those of open
+     * transactions. For a lagging feed, the bound only advances over successive calls.
      */
     public long neededFrom() {
-        long stable = partition.lastStableOffset(); // first: what ends meanwhile is below the end
+        // Read before the end offset, so that a transaction that ends in between is below the end.
+        long stable = partition.lastStableOffset();
         long end = cursor.end();
         if (committed() >= Math.min(end, stableUntil)) {
             neededFrom = committed() >= end ? stable : stableFrom;
@@ -142,17 +151,20 @@ public final class Feed implements LogCursor.Reader {
         return Math.min(neededFrom, committed());
     }
 
-    /** QoS 0 messages below were offered to live subscribers that keep no position. */
+    /**
+     * Returns the offset below which QoS 0 messages have been offered to live subscribers that keep
+     * no position.
+     */
     public long sequenced() {
         return Math.max(committed(), sequenced);
     }
 
-    /** What becomes visible below can be offered: it is durable. */
+    /** Returns the end (exclusive) of the offsets that are durable and can be offered. */
     public long visibleEnd() {
         return cursor.end();
     }
 
-    /** Whether it ended; then nothing more comes. */
+    /** Returns true if the feed is closed and offers no more records. */
     public boolean closed() {
         return closed;
     }
@@ -167,7 +179,7 @@ public final class Feed implements LogCursor.Reader {
     }
 
     /**
-     * Has a listener told of the next advance of the log, in place of an earlier listener. It is
+     * Sets the listener for the next advance of the log, replacing any earlier listener. It is
      * called on the thread that advances the log, before the feed runs, and may be called more than
      * once.
      */
@@ -188,17 +200,17 @@ public final class Feed implements LogCursor.Reader {
         goOn();
     }
 
-    /** The loop that it belongs to. */
+    /** Returns the delivery loop that owns this feed. */
     public DeliveryLoop owner() {
         return owner;
     }
 
-    /** Includes the feed in the loop's next run. Any thread. */
+    /** Includes the feed in the event loop's next run. Thread-safe. */
     void activate() {
         entry.activate();
     }
 
-    /** Requests a run. Any thread. */
+    /** Requests a run of this feed. Thread-safe. */
     @Override
     public void goOn() {
         activate();
@@ -233,7 +245,7 @@ public final class Feed implements LogCursor.Reader {
         return visible.isBlocked() || ahead.isBlocked() || visible.hasRecords();
     }
 
-    /** Has {@code reader} go on when the feed has moved, or what is visible ends elsewhere. */
+    /** Resumes {@code reader} when the feed advances or the visible end offset changes. */
     void awaitChange(CatchUpReader reader, long visibleEnd) {
         if (waiting.isEmpty()) {
             waiting = new LinkedHashSet<>();
@@ -304,7 +316,7 @@ public final class Feed implements LogCursor.Reader {
 
     /** Offers the visible records. */
     private final class Visible extends FeedPass {
-        /** True while the current batch is shown only to readers of uncommitted records. */
+        /** True while the current batch is offered only to readers of uncommitted records. */
         private boolean uncommitted;
 
         private long end;

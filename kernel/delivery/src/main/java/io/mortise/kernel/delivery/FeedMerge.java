@@ -13,29 +13,29 @@ import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
- * Offers the new records of one loop's feeds in the order of their stamps. A record waits only if
- * one of its subscribers also reads a partition that is blocked at an earlier stamp, and then holds
- * up its own feed. Records without a stamp never wait. Used on that loop.
+ * Offers the new records of one event loop's feeds in the order of their stamps. A record waits
+ * only if one of its subscribers also reads a partition that is blocked at an earlier stamp; it
+ * then blocks its own feed. Records without a stamp never wait. Confined to that event loop.
  */
 final class FeedMerge {
     private static final Logger LOG = LoggerFactory.getLogger(FeedMerge.class);
     private static final long NOT_BLOCKED = PartitionOrder.NOTHING_PENDING;
 
-    /** With more blocked inputs, each subscriber's search is remembered for the run. */
+    /** With more blocked inputs than this, each subscriber's search is cached for the run. */
     private static final int FEW_BLOCKED = 8;
 
-    /** Records stop waiting for a batch that has not committed after this many pauses, or 30 s. */
+    /** The number of retry delays (30 s) after which records stop waiting for a pending batch. */
     private static final int PAUSES_UNTIL_ABANDONED = 300;
 
-    /** How far the blocked inputs have been searched for one subscriber. */
+    /** The progress of the search through the blocked inputs for one subscriber. */
     private static final class Search {
         int searched;
         @Nullable Input earliest;
     }
 
-    /** One feed's part in the merge. */
+    /** The merge state of one feed. */
     abstract static class Input {
-        /** No record that is still to be offered has a lower stamp. */
+        /** A lower bound for the stamps of the records that have yet to be offered. */
         private long bound;
 
         private long firstPending;
@@ -47,7 +47,9 @@ final class FeedMerge {
 
         abstract Feed feed();
 
-        /** Fixes the records of this run, and returns the lowest stamp that may follow them. */
+        /**
+         * Determines the records of this run, and returns the lowest stamp that may follow them.
+         */
         abstract long begin();
 
         /** Returns true if records of this run are left. */
@@ -84,7 +86,7 @@ final class FeedMerge {
     /**
      * Begins a run.
      *
-     * @param issued every feed with a record up to this stamp will be added
+     * @param issued the stamp up to which the caller adds every feed that has a record
      */
     void begin(long issued) {
         this.issued = issued;
@@ -186,7 +188,10 @@ final class FeedMerge {
         return search.earliest;
     }
 
-    /** Gives up on the batches before {@code stamp} if they are still pending after the pauses. */
+    /**
+     * Stops waiting for batches before {@code stamp} if they are still pending after {@code pauses}
+     * retry delays.
+     */
     private void watch(long stamp, int pauses) {
         watching = true;
         loop.later(
@@ -215,7 +220,10 @@ final class FeedMerge {
         feed.goOn();
     }
 
-    /** Waiting for a stamp from a clock that was ahead of this one might never end. */
+    /**
+     * Returns true if a stamp comes from a clock that was ahead of this node's. Waiting for such a
+     * stamp might never end.
+     */
     private boolean isForeign(long stamp) {
         return stamp > issued && stamp > order.issued();
     }

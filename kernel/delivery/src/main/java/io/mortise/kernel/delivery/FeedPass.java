@@ -8,11 +8,12 @@ import io.mortise.spi.broker.FetchedBatches;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One walk of a {@link Feed} through its log, which a {@link FeedMerge} can interrupt before any
- * stamped record. It holds batches only until the end of the run. Used on the feed's loop.
+ * One pass of a {@link Feed} over its log, which a {@link FeedMerge} can interrupt before any
+ * stamped record. Batches are retained only until the end of the run. Confined to the feed's event
+ * loop.
  */
 abstract class FeedPass extends FeedMerge.Input implements BatchWalk.Visitor {
-    /** What a record counts towards the budget of a run, beside its payload. */
+    /** The bytes charged to a run's budget for each record, in addition to its payload. */
     private static final int RECORD_OVERHEAD_BYTES = 32;
 
     private final Feed feed;
@@ -30,7 +31,7 @@ abstract class FeedPass extends FeedMerge.Input implements BatchWalk.Visitor {
     /** Returns the next batches, or null if none can be read now. */
     abstract @Nullable FetchedBatches read();
 
-    /** Walks borrowed batches and moves the position. */
+    /** Offers the records of borrowed batches and advances the position. */
     abstract void offer(FetchedBatches batches);
 
     /** Moves the position within one batch. */
@@ -42,7 +43,7 @@ abstract class FeedPass extends FeedMerge.Input implements BatchWalk.Visitor {
     }
 
     final void beginRun(int budget) {
-        release(); // A run that failed has not ended.
+        release(); // A failed run may not have released its batches.
         budgetBytes = budget;
         merge.add(this);
     }
@@ -100,7 +101,7 @@ abstract class FeedPass extends FeedMerge.Input implements BatchWalk.Visitor {
                 .walk(batches, feed.source(), from, feed.owner().nowMillis(), this);
     }
 
-    /** Ends this pass's part in the run. */
+    /** Stops this pass for the rest of the run. */
     final void stop() {
         stopped = true;
     }

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs those feeds of one loop that have new or pending records, all in one task so that they can
- * be merged: first the visible records, then the QoS 0 messages that are not durable yet. Used on
- * that loop, unless a method says otherwise.
+ * Runs the feeds of one event loop that have new or pending records. All feeds run in one task so
+ * that they can be merged: first the visible records, then the QoS 0 messages that are not durable
+ * yet. Confined to that event loop unless a method states otherwise.
  */
 final class FeedRunner {
     private static final int RUN_BYTES = 512 * 1024;
@@ -38,7 +38,7 @@ final class FeedRunner {
         this.ahead = new FeedMerge(owner, order);
     }
 
-    /** One feed's membership. */
+    /** The scheduling state of one feed. */
     final class Entry {
         private final Feed feed;
         private volatile boolean isActivated;
@@ -49,7 +49,7 @@ final class FeedRunner {
             feedOpened = true;
         }
 
-        /** Includes the feed in the next run, without causing one. Any thread. */
+        /** Includes the feed in the next run without scheduling a run. Thread-safe. */
         void activate() {
             if (isActivated) {
                 return;
@@ -71,7 +71,10 @@ final class FeedRunner {
         return ahead;
     }
 
-    /** Has a new partition's feed opened before any later record is offered. Any thread. */
+    /**
+     * Ensures that a new partition's feed is opened before any later record is offered.
+     * Thread-safe.
+     */
     void announce(PartitionOrder partition) {
         synchronized (this) {
             announced.add(partition);
@@ -79,7 +82,7 @@ final class FeedRunner {
         schedule();
     }
 
-    /** Requests a run. Any thread. */
+    /** Requests a run. Thread-safe. */
     void schedule() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             owner.turn().execute(task);
@@ -92,7 +95,8 @@ final class FeedRunner {
     }
 
     /**
-     * A new feed begins at its log's end, possibly after records that the last run did not know.
+     * Runs the feeds if one was opened since the last run. A new feed starts at its log's end,
+     * possibly after records that the last run did not see.
      */
     void runIfFeedOpened() {
         if (feedOpened) {
@@ -170,12 +174,14 @@ final class FeedRunner {
         return visible.blocker(subscriber, stamp) != null;
     }
 
-    /** Runs a task after the next run, which is certain to come while {@link #hasEarlier} holds. */
+    /**
+     * Runs a task after the next run. A run is guaranteed while {@link #hasEarlier} returns true.
+     */
     void afterNextRun(Runnable then) {
         afterRun.add(then);
     }
 
-    /** Runs a task when the subscriber has been offered all records that are stamped by now. */
+    /** Runs a task once the subscriber has been offered all records that were stamped so far. */
     void afterOffering(Subscriber subscriber, Runnable then) {
         long stamp = order.issued();
         run();

@@ -22,8 +22,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which partitions one loop reads: those of every topic that a filter's first level may mean, and
- * those of the catch-all. A topic that appears later is read from its beginning. Used on that loop.
+ * Manages the feeds of one event loop: one for each partition of every topic that a filter's first
+ * level can match, and of the catch-all topic. A topic that is created later is read from its
+ * beginning. Confined to that event loop.
  */
 public final class Feeds implements Topics.TopicListener {
     private static final long RETRY_NANOS = 50_000_000L;
@@ -38,13 +39,13 @@ public final class Feeds implements Topics.TopicListener {
     private int partitionCount;
     private int version;
 
-    /** The feeds of one topic; null where its partition is not led. */
+    /** The feeds of one topic. An element is null while its partition has no leader. */
     private static final class TopicFeeds {
         final Topic topic;
         final boolean fromStart;
         @Nullable Feed[] feeds = {};
 
-        /** Which were looked for in vain. */
+        /** True for each partition that had no leader at the last attempt to open its feed. */
         boolean[] absent = {};
 
         TopicFeeds(Topic topic, boolean fromStart) {
@@ -58,7 +59,7 @@ public final class Feeds implements Topics.TopicListener {
         this.topics = topics;
     }
 
-    /** The level of a filter that says which topics may hold what it matches. */
+    /** Returns the first level of a filter, which determines the topics that it can match. */
     public static String firstLevel(AddressFilter filter) {
         String text = filter.text();
         int slash = text.indexOf('/');
@@ -70,7 +71,7 @@ public final class Feeds implements Topics.TopicListener {
         return level.equals("+") || level.equals("#");
     }
 
-    /** Whether records of {@code topic} may match {@code filter}. */
+    /** Returns true if records of {@code topic} may match {@code filter}. */
     public static boolean mayHold(Topic topic, AddressFilter filter) {
         String first = firstLevel(filter);
         if (topic.internal() || first.startsWith("$")) {
@@ -92,7 +93,8 @@ public final class Feeds implements Topics.TopicListener {
         } else {
             literal.merge(first, 1, Integer::sum);
         }
-        if (!wildcard(first) || wildcards == 1) { // an earlier wildcard keeps all topics open
+        // after the first wildcard filter, all topics are already open
+        if (!wildcard(first) || wildcards == 1) {
             open(first);
         }
         if (changes == null) {
@@ -262,15 +264,17 @@ public final class Feeds implements Topics.TopicListener {
     }
 
     /**
-     * Where a subscription begins that is made now. It gets the transactions that are open there:
-     * they are published when they commit.
+     * Returns the start offset of a subscription that is created now. The subscription also
+     * receives the transactions that are open at this offset, because they count as published when
+     * they commit.
      */
     public static long subscriptionStart(Partition partition) {
         return partition.logEndOffset();
     }
 
     /**
-     * Where a partition ended when it had no leader: nothing is published to it until it is led.
+     * Returns the end offset that a partition had while it had no leader. Nothing can be published
+     * to a partition without a leader.
      */
     public static long leadershipStart(Partition partition) {
         long end = partition.endOffsetOf(partition.leaderEpoch() - 1).endOffset();
@@ -290,13 +294,13 @@ public final class Feeds implements Topics.TopicListener {
         }
     }
 
-    /** Sees partitions that have no leader. */
+    /** A visitor of partitions that have no leader. */
     @FunctionalInterface
     public interface Absent {
         void partition(Topic topic, PartitionKey key);
     }
 
-    /** Shows the partitions without leader of topics that may hold what {@code filter} matches. */
+    /** Visits the leaderless partitions of the topics that {@code filter} may match. */
     public void absent(AddressFilter filter, Absent visitor) {
         for (TopicFeeds of : byTopic.values()) {
             if (mayHold(of.topic, filter)) {
@@ -315,8 +319,8 @@ public final class Feeds implements Topics.TopicListener {
     }
 
     /**
-     * Returns true if this loop has been told of a partition. If it has no feed all the same, it
-     * has no leader.
+     * Returns true if this loop knows the partition. A known partition without a feed has no
+     * leader.
      */
     public boolean isKnown(PartitionKey partition) {
         TopicFeeds of = byTopic.get(partition.topic());
@@ -333,14 +337,14 @@ public final class Feeds implements Topics.TopicListener {
         return version;
     }
 
-    /** The open feeds. */
+    /** Returns the open feeds. */
     public List<Feed> all() {
         List<Feed> found = new ArrayList<>();
         byTopic.values().forEach(of -> addAll(of, found));
         return found;
     }
 
-    /** Adds the open feeds of topics that may hold what {@code filter} matches. */
+    /** Adds the open feeds of the topics that {@code filter} may match to {@code found}. */
     public void addMatching(AddressFilter filter, Collection<Feed> found) {
         String first = firstLevel(filter);
         if (wildcard(first)) {

@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The filters of a subscriber that keeps its position. Used on its loop. */
+/** The filters of a subscriber that keeps its position. Confined to its event loop. */
 final class Interest {
     /**
      * The number of times each filter was added. Immutable while there is only one, to save heap.
@@ -42,12 +42,15 @@ final class Interest {
         return filters;
     }
 
-    /** Moves with each change. */
+    /** Returns a number that changes whenever a filter is added or removed. */
     int version() {
         return version;
     }
 
-    /** What they look for in the partition of a feed; null for everything. */
+    /**
+     * Returns the postings selection of the filters for a feed's partition, or null if all records
+     * must be read.
+     */
     @Nullable Selection in(Feed feed, Postings postings) {
         List<AddressFilter> here = new ArrayList<>(filters.size());
         for (AddressFilter filter : filters.keySet()) {

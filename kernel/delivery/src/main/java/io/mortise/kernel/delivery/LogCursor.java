@@ -16,37 +16,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads one partition for one reader: from memory, or else from the engine without blocking. Passes
- * over what retention took and what is damaged, and tries again what fails for another reason. The
- * reader keeps its own position; nothing is held between reads. Used on one loop.
+ * Reads one partition for one reader, from memory or else asynchronously from the storage engine.
+ * Skips offsets that retention deleted or that are damaged, and retries other failures. The reader
+ * tracks its own position; the cursor retains no batches between reads, apart from a lease on the
+ * read-ahead cache. Confined to one event loop.
  */
 public final class LogCursor implements ReadCallback {
     private static final Logger LOG = LoggerFactory.getLogger(LogCursor.class);
 
     /**
-     * After this many pauses, about five seconds, merging readers stop waiting for the partition.
+     * The number of retries (about 5 s) after which merging readers stop waiting for the partition.
      */
     private static final int PAUSES_UNTIL_UNAVAILABLE = 50;
 
-    /** Whose cursor it is; told on its loop. */
+    /** The callbacks of the cursor's owner. They are invoked on its event loop. */
     public interface Reader {
         /**
-         * What {@link LogCursor#read} did not find in memory.
+         * Called with the batches that {@link LogCursor#read} did not find in memory.
          *
-         * @param batches the reader's to close
+         * @param batches the loaded batches, which the reader must close
          */
         void loaded(FetchedBatches batches);
 
-        /** Nobody can read what lies from {@code from} to below {@code to} any more. */
+        /**
+         * Called when the offsets from {@code from} to {@code to} (exclusive) can no longer be
+         * read.
+         */
         void lost(long from, long to);
 
-        /** A read is worth another try, from where the reader is. */
+        /** Called when the reader should retry the read from its current position. */
         void goOn();
 
         /**
-         * Hears why nothing can be read now.
+         * Called when a read fails.
          *
-         * @return whether the reader gives up; otherwise it is told to go on after a pause
+         * @return true to give up, or false to have {@link #goOn} called after the retry delay
          */
         default boolean givesUp(Refusal refusal) {
             return false;
@@ -64,13 +68,13 @@ public final class LogCursor implements ReadCallback {
     private boolean pausing;
     private int pauses;
 
-    /** Whether the batches that the reader got last had to be loaded. */
+    /** True if the batches last passed to the reader had to be loaded from the storage engine. */
     private boolean cold;
 
     private @Nullable ReadAheadCache cache;
     private ReadAheadCache.@Nullable Lease readAhead;
 
-    /** Reads on the loop of {@code turn}. */
+    /** Creates a cursor that reads on the event loop of {@code turn}. */
     public LogCursor(
             LoopTurn turn,
             Scheduler scheduler,
@@ -93,7 +97,7 @@ public final class LogCursor implements ReadCallback {
         this.reader = reader;
     }
 
-    /** One past the last offset that its reader sees. */
+    /** Returns the end (exclusive) of the offsets that are visible to the reader. */
     public long end() {
         return switch (sees) {
             case STABLE -> partition.lastStableOffset();
@@ -102,12 +106,12 @@ public final class LogCursor implements ReadCallback {
         };
     }
 
-    /** Whether a read is under way. */
+    /** Returns true while a read is in progress. */
     public boolean reading() {
         return reading;
     }
 
-    /** Has what is being read dropped. */
+    /** Closes the cursor. The result of a read in progress is discarded. */
     public void close() {
         closed = true;
         discardReadAhead();
@@ -118,7 +122,9 @@ public final class LogCursor implements ReadCallback {
         return pauses >= PAUSES_UNTIL_UNAVAILABLE;
     }
 
-    /** Called by a reader that stops at {@code offset} in the batches it got last. */
+    /**
+     * Caches the unused part of the last loaded batches when the reader stops at {@code offset}.
+     */
     void keepRest(FetchedBatches batches, long offset) {
         if (cache != null && cold && !closed) {
             cold = false;
@@ -133,7 +139,7 @@ public final class LogCursor implements ReadCallback {
         }
     }
 
-    /** Tells the reader what retention took from {@code position} on, if it took anything. */
+    /** Notifies the reader if retention has deleted offsets at or after {@code position}. */
     public void passOverGone(long position) {
         long start = partition.logStartOffset();
         if (position < start) {
@@ -142,10 +148,10 @@ public final class LogCursor implements ReadCallback {
     }
 
     /**
-     * Reads whole batches, the first being the one that holds {@code offset}. They are empty at the
-     * end of what is visible.
+     * Reads whole batches, starting with the one that contains {@code offset}. The result is empty
+     * at the end of the visible records.
      *
-     * @return null if they are not in memory: then the reader is told
+     * @return the batches, or null if they are not in memory; the reader then receives a callback
      */
     public @Nullable FetchedBatches read(long offset, int maxBytes) {
         cold = false;
@@ -211,12 +217,11 @@ public final class LogCursor implements ReadCallback {
         }
     }
 
-    /** Says so once, however often it is tried. */
+    /** Logs a read failure once for each series of retries. */
     private void fail(Refusal refusal) {
         if (!failing && refusal.reason() != Reason.OFFSET_OUT_OF_RANGE) {
             failing = true;
-            LOG.warn(
-                    "{}: cannot be read at offset {}; trying again: {}", partition, asked, refusal);
+            LOG.warn("{}: cannot be read at offset {}; retrying: {}", partition, asked, refusal);
         }
     }
 }

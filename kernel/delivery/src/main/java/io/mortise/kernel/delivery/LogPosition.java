@@ -3,38 +3,47 @@
 package io.mortise.kernel.delivery;
 
 /**
- * How far a session or queue has come in one log. Positions are ordered as messages become visible:
- * a plain record at its own offset, the records of a transaction at its commit marker.
+ * The position of a session or queue in one log. Positions follow the order in which messages
+ * become visible: a plain record at its own offset, and the records of a transaction at its commit
+ * marker.
  *
- * @param offset all that became visible below is done with
- * @param within if a commit marker lies at {@code offset}, its transaction's records below this
- *     offset are done with, too; otherwise {@link #OUTSIDE}
+ * @param offset the offset below which all records that became visible have been processed
+ * @param within if a commit marker is at {@code offset}, the offset below which that transaction's
+ *     records have also been processed; otherwise {@link #OUTSIDE}
  */
 public record LogPosition(long offset, long within) implements Comparable<LogPosition> {
-    /** {@link #within} of a position that is not in the middle of a transaction. */
+    /** The value of {@link #within} for a position that is not inside a transaction. */
     public static final long OUTSIDE = -1;
 
-    /** Just before what becomes visible at {@code offset}. */
+    /**
+     * Returns the position immediately before the records that become visible at {@code offset}.
+     */
     public static LogPosition at(long offset) {
         return new LogPosition(offset, OUTSIDE);
     }
 
-    /** Just before the record at {@code offset}: see {@link RecordView#visibleAt}. */
+    /**
+     * Returns the position immediately before the record at {@code offset}; see {@link
+     * RecordView#visibleAt}.
+     */
     public static LogPosition before(long offset, long visibleAt) {
         return new LogPosition(visibleAt, visibleAt == offset ? OUTSIDE : offset);
     }
 
-    /** Whether it is in the middle of a transaction. */
+    /** Returns true if the position is inside a transaction. */
     public boolean inTransaction() {
         return within != OUTSIDE;
     }
 
-    /** The offset of the record that it is {@linkplain #before just before}. */
+    /**
+     * Returns the offset of the record that this position {@linkplain #before immediately
+     * precedes}.
+     */
     public long recordOffset() {
         return inTransaction() ? within : offset;
     }
 
-    /** The earlier of the two. */
+    /** Returns the earlier of this position and {@code other}. */
     public LogPosition min(LogPosition other) {
         return compareTo(other) <= 0 ? this : other;
     }

@@ -24,26 +24,32 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** Reads batches into memory without ever blocking the loop that asks. */
+/** Reads batches into memory without blocking the calling event loop. */
 final class LogReader {
     private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
 
-    /** What a reader takes at once. */
+    /** The number of bytes that a reader requests in one step. */
     static final int STEP_BYTES = 64 * 1024;
 
-    /** As little as there is in one piece. */
+    /** A read size that returns exactly one batch. */
     private static final int ONE_BATCH = 1;
 
-    /** Records further apart are not read at once. */
+    /** The maximum offset distance between two wanted records that are fetched in one read. */
     private static final int FAR = 256;
 
-    /** Before what failed is tried again. */
+    /** The delay before a failed operation is retried. */
     private static final long PAUSE_NANOS = 100_000_000L;
 
-    /** Many readers of a loop that each load a large message would exhaust direct memory. */
+    /**
+     * Reads above this size are loaded one at a time, so that many readers of large messages cannot
+     * exhaust direct memory.
+     */
     private static final int LARGE_BYTES = 2 << 20;
 
-    /** Each read holds a buffer, and thousands of queues or sessions can begin to read at once. */
+    /**
+     * The maximum number of concurrent reads. Each read holds a buffer, and thousands of queues or
+     * sessions can start reading at the same time.
+     */
     private static final int MAX_ACTIVE_READS = 32;
 
     private final LoopTurn turn;
@@ -53,7 +59,7 @@ final class LogReader {
     /** Large reads, of which only the first is being loaded. Guarded by itself. */
     private final ArrayDeque<Load> largeLoads = new ArrayDeque<>(0);
 
-    /** Reads that wait for their turn. Used on the loop, like {@link #activeReads}. */
+    /** Reads that wait for a free slot. Confined to the event loop, like {@link #activeReads}. */
     private final ArrayDeque<Runnable> waitingReads = new ArrayDeque<>(0);
 
     private int activeReads;
@@ -61,7 +67,10 @@ final class LogReader {
     private record Load(Partition partition, FetchedBatches batches, ReadCallback callback) {}
 
     /**
-     * @param forClients whether a {@link #poll} shows that a client needs the topic's retention
+     * Creates a reader.
+     *
+     * @param forClients true if a {@link #poll} counts as evidence that a client needs the topic's
+     *     retention
      */
     LogReader(LoopTurn turn, Scheduler scheduler, boolean forClients) {
         this.forClients = forClients;
@@ -69,12 +78,18 @@ final class LogReader {
         this.scheduler = scheduler;
     }
 
-    /** What to read at once for a record that is wanted, and the next; -1: there is none. */
+    /**
+     * Returns the read size for the record at {@code wanted}: one batch if the next wanted offset
+     * {@code then} is far away or -1 (none), otherwise {@code most}.
+     */
     static int stepBytes(long wanted, long then, int most) {
         return then < 0 || then - wanted > FAR ? ONE_BATCH : most;
     }
 
-    /** What memory holds from {@code offset} on, or null. The caller closes it. */
+    /**
+     * Returns the batches from {@code offset} if they are in memory, or null. The caller must close
+     * them.
+     */
     @Nullable FetchedBatches poll(Partition partition, long offset, int maxBytes, Visibility seen) {
         FetchedBatches batches =
                 forClients
@@ -87,7 +102,10 @@ final class LogReader {
         return null;
     }
 
-    /** Reads from wherever it is; {@code callback} gets parts in memory only, on the loop. */
+    /**
+     * Reads from memory or disk. The callback runs on the event loop and receives only in-memory
+     * parts.
+     */
     void read(
             Partition partition,
             long offset,
@@ -139,7 +157,7 @@ final class LogReader {
                 });
     }
 
-    /** Runs {@code task} on the loop after a pause: what failed is tried again. */
+    /** Runs {@code task} on the event loop after the retry delay. */
     void later(Runnable task) {
         scheduler.schedule(() -> turn.execute(task), PAUSE_NANOS);
     }
@@ -194,7 +212,10 @@ final class LogReader {
         }
     }
 
-    /** Returns false if the loop has ended, so that {@code callback} will not be called. */
+    /**
+     * Loads file regions into memory. Returns false if the event loop has terminated, in which case
+     * {@code callback} is not called.
+     */
     private boolean load(Partition partition, FetchedBatches batches, ReadCallback callback) {
         ByteBuf bytes = Unpooled.EMPTY_BUFFER;
         try (batches) {
@@ -203,10 +224,10 @@ final class LogReader {
                 load(part, bytes);
             }
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            // Also without direct memory: a read that never completes would keep its turn.
+            // Also covers exhausted direct memory: a read that never completes would keep its slot.
             bytes.release();
             String name = "topic '" + partition.topic().name() + "' partition " + partition.index();
-            LOG.warn("{} cannot be read", name, e);
+            LOG.warn("Cannot load batches of {} from storage; the read fails", name, e);
             Refusal refusal =
                     new Refusal(
                             Reason.STORAGE_FAILED,
@@ -237,7 +258,9 @@ final class LogReader {
                 while (target.hasRemaining()) {
                     int read = region.file().read(target, position);
                     if (read < 0) {
-                        throw new IOException(region.file().path() + " ends early");
+                        throw new IOException(
+                                region.file().path()
+                                        + " ended before all requested bytes were read");
                     }
                     position += read;
                 }

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.delivery;
 
-/** What all clients of one tenant on one loop share. Used on that loop. */
+/** The state shared by all clients of one tenant on one event loop. Confined to that loop. */
 public final class LoopContext {
     public final LoopTurn turn;
     public final DeliveryLoop delivery;

@@ -16,8 +16,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * The contexts of all loops that have clients. One is made with the first client of a tenant on a
- * loop and dropped with the last, so that a plugin's loops can go.
+ * The contexts of all event loops that have clients. A context is created for a tenant's first
+ * client on a loop and removed with the last, so that a plugin's event loops can be released.
  */
 public final class LoopContexts {
     private record Key(TenantId tenant, Executor loop) {}
@@ -30,7 +30,10 @@ public final class LoopContexts {
     private final ExactlyOnceGate exactlyOnce;
     private final Map<Key, LoopContext> contexts = new ConcurrentHashMap<>();
 
-    /** Makes them when asked; publishes that are retained, or exactly once, are noted as given. */
+    /**
+     * Creates the registry. Retained publishes are passed to {@code retained}, and exactly-once
+     * publishes to {@code exactlyOnce}.
+     */
     public LoopContexts(
             DeliveryServices services, RetainedSink retained, ExactlyOnceGate exactlyOnce) {
         this.loops = new DeliveryLoops(services);
@@ -41,12 +44,15 @@ public final class LoopContexts {
         this.records = new PartitionRecords(services);
     }
 
-    /** For readers and writers that need no context. */
+    /** Returns the record API for readers and writers that need no context. */
     Records records() {
         return records;
     }
 
-    /** Counts one more user; called on the loop. */
+    /**
+     * Returns the context of a tenant and increments its reference count. Must be called on {@code
+     * loop}.
+     */
     public LoopContext acquire(TenantId tenant, Executor loop) {
         LoopContext context =
                 contexts.computeIfAbsent(new Key(tenant, loop), key -> make(tenant, turn(loop)));
@@ -72,7 +78,7 @@ public final class LoopContexts {
                         exactlyOnce));
     }
 
-    /** Takes back {@link #acquire}; called on the loop. */
+    /** Reverses {@link #acquire}. Must be called on the context's event loop. */
     public void release(TenantId tenant, LoopContext context) {
         context.turn.run();
         context.users--;
@@ -83,9 +89,10 @@ public final class LoopContexts {
     }
 
     /**
-     * Hands a message that is in no log to every loop of a tenant. Any thread.
+     * Passes a message that is not stored in a log to every event loop of a tenant. Thread-safe.
      *
-     * @param single as {@link SingleMessage} encodes, on the heap, shared, not changed again
+     * @param single a message encoded by {@link SingleMessage}; a shared heap buffer that must not
+     *     be modified
      */
     public void deliverUnstored(TenantId tenant, ByteBuf single) {
         contexts.forEach(
@@ -100,7 +107,8 @@ public final class LoopContexts {
         try {
             loop.execute(() -> context.delivery.deliverUnstored(single));
         } catch (RejectedExecutionException gone) {
-            // Its plugin has stopped, and its subscribers with it; those of other loops are served.
+            // The loop's plugin has stopped, with its subscribers. Other loops still get the
+            // message.
         }
     }
 }

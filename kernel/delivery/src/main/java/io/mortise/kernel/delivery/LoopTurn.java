@@ -18,13 +18,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
- * What one turn of an event loop leaves to be done at its end: the batches that its publishes were
- * joined in. Used on that loop only.
+ * Collects the tasks to run at the end of one event-loop iteration (a turn), mainly the appends of
+ * the batches built during the iteration. Confined to that event loop.
  */
 public final class LoopTurn implements Runnable {
     private static final long REST_NANOS = 150_000;
 
-    /** With this many full partitions, their waiting batches alone take many megabytes. */
+    /** With this many blocked partitions, their waiting batches alone take many megabytes. */
     private static final int MANY_BLOCKED = 64;
 
     private final Executor loop;
@@ -37,8 +37,10 @@ public final class LoopTurn implements Runnable {
     private boolean scheduled;
 
     /**
-     * @param buffers where batches are built
-     * @param loop single-threaded; runs tasks after what is under way
+     * Creates an instance for one event loop.
+     *
+     * @param loop a single-threaded executor that runs new tasks after the current one
+     * @param buffers allocates the buffers in which batches are built
      */
     public LoopTurn(Executor loop, ByteBufAllocator buffers) {
         this(loop, buffers, null);
@@ -50,20 +52,23 @@ public final class LoopTurn implements Runnable {
         this.rest = rest;
     }
 
-    /** For a loop that reads from connections: it may rest between its turns. */
+    /**
+     * Creates an instance for an event loop that reads from connections. Such a loop may pause
+     * between iterations to build larger batches.
+     */
     public static LoopTurn ofConnections(EventLoop loop, ByteBufAllocator buffers, Clock clock) {
         return new LoopTurn(loop, buffers, new BatchingDelay(clock, REST_NANOS, 1));
     }
 
-    /** Where it runs. */
+    /** Returns the event loop. */
     public Executor loop() {
         return loop;
     }
 
     /**
-     * Runs {@code task} on the loop, from any thread.
+     * Runs {@code task} on the event loop. Thread-safe.
      *
-     * @return false if the loop has ended, and with it everything that the task was for
+     * @return false if the loop has terminated, in which case the task is no longer needed
      */
     public boolean execute(Runnable task) {
         try {
@@ -78,13 +83,15 @@ public final class LoopTurn implements Runnable {
         return buffers;
     }
 
-    /** What {@code owner} keeps on this loop, made when first asked for. */
+    /**
+     * Returns the object that {@code owner} stores on this event loop, creating it on first use.
+     */
     @SuppressWarnings("unchecked") // an owner always asks for the same type
     public <T> T attachment(Object owner, Supplier<T> make) {
         return (T) attachments.computeIfAbsent(owner, o -> make.get());
     }
 
-    /** Runs {@code task} once at the end of this turn. */
+    /** Runs {@code task} once at the end of this iteration. */
     public void atEnd(Runnable task) {
         dirty.add(task);
         if (!scheduled) {
@@ -93,7 +100,7 @@ public final class LoopTurn implements Runnable {
         }
     }
 
-    /** A message was published in this turn. */
+    /** Counts a message that was published in this iteration. */
     void countMessage() {
         messages++;
     }
@@ -112,8 +119,9 @@ public final class LoopTurn implements Runnable {
     }
 
     /**
-     * Ends the turn, and runs {@code task} when everything that {@code who} published so far has
-     * its place or was refused: at once, unless a full partition holds it up.
+     * Runs the end-of-iteration tasks, and runs {@code task} once every message that {@code who}
+     * has published has been assigned an offset or was refused. This happens immediately unless a
+     * partition is applying backpressure.
      */
     public void settle(Publishing who, Runnable task) {
         end();
@@ -139,19 +147,21 @@ public final class LoopTurn implements Runnable {
         }
     }
 
-    /** Ends the turn: what was appended so far has its place, or waits for a full partition. */
+    /**
+     * Ends the iteration. Afterwards every appended record has an offset or is in a waiting batch.
+     */
     @Override
     public void run() {
         end();
         if (rest != null && rest.shouldPause(messages)) {
-            loop.execute(rest); // behind the answers of this turn
+            loop.execute(rest); // pause after the responses of this iteration
         }
         messages = 0;
     }
 
     private void end() {
         scheduled = false;
-        for (int i = 0; i < dirty.size(); i++) { // a writer may make another one dirty
+        for (int i = 0; i < dirty.size(); i++) { // a task may add further tasks
             dirty.get(i).run();
         }
         dirty.clear();

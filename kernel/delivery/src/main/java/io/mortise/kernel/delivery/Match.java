@@ -17,7 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Who hears of an address on one loop. */
+/** The subscribers on one event loop whose filters match an address. */
 final class Match {
     static final Match NOBODY = new Match(List.of());
 
@@ -56,12 +56,12 @@ final class Match {
         return new Match(targets);
     }
 
-    /** The targets; {@link Target#allowed} says which may read. */
+    /** Returns the targets. {@link Target#allowed} indicates which of them may read the address. */
     Target[] targets() {
         return targets;
     }
 
-    /** What the subscriptions of one subscriber make of it, or null. */
+    /** Returns the target of one subscriber, or null if none of its filters match. */
     @Nullable Target targetOf(Subscriber subscriber) {
         if (targets.length > FEW) {
             return bySubscriber().get(subscriber);
@@ -86,7 +86,10 @@ final class Match {
         return known;
     }
 
-    /** Shares the address between record and match, and asks the rules where they changed. */
+    /**
+     * Shares one address object between the record and this match, and checks the access rules if
+     * they have changed since the last check.
+     */
     void prepare(RecordView record, Security security) {
         long version = security.version();
         Address known = address;

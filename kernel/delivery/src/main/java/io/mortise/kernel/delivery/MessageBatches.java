@@ -10,37 +10,37 @@ import io.mortise.spi.broker.Partition.AbortedTransaction;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Tells which batches hold messages: no markers, and no records of transactions that were aborted.
- * The partition is asked only where there are transactions. Used by one thread at a time.
+ * Determines which batches contain messages, as opposed to transaction markers or aborted records.
+ * The partition is queried only for transactional batches. Not thread-safe.
  */
 public final class MessageBatches {
     private static final int SPECIAL = BatchFormat.CONTROL | BatchFormat.TRANSACTIONAL;
 
     private final Partition partition;
 
-    /** One past the last offset of what was read. */
+    /** The end offset (exclusive) of the current read. */
     private long end;
 
-    /** From here to the end nothing was aborted. */
+    /** The offset from which the current read contains no aborted transaction. */
     private long cleanFrom;
 
-    /** Judges batches of {@code partition}. */
+    /** Creates a classifier for the batches of {@code partition}. */
     public MessageBatches(Partition partition) {
         this.partition = partition;
     }
 
-    /** Whether the batch at {@code index} is a marker or part of a transaction. */
+    /** Returns true if the batch at {@code index} is a marker or part of a transaction. */
     static boolean special(ByteBuf bytes, int index) {
         return (BatchFormat.attributes(bytes, index) & SPECIAL) != 0;
     }
 
-    /** Begins with what was read. A transaction that is open counts as committed. */
+    /** Prepares to classify the batches of one read. An open transaction counts as committed. */
     public void begin(FetchedBatches read) {
         end = read.nextOffset();
         cleanFrom = Long.MAX_VALUE;
     }
 
-    /** Whether the batch at {@code index} holds messages. */
+    /** Returns true if the batch at {@code index} contains messages. */
     public boolean holds(ByteBuf bytes, int index) {
         return !special(bytes, index)
                 || !BatchFormat.control(bytes, index) && committed(bytes, index);
@@ -52,7 +52,8 @@ public final class MessageBatches {
             cleanFrom = base;
         }
         boolean aborted = base < cleanFrom && aborted(base, BatchFormat.producerId(bytes, index));
-        // What retention has taken since may have been aborted, too: nobody knows that any more.
+        // If retention has deleted the batch since the read, it may have been aborted: that
+        // information is gone.
         return !aborted && BatchFormat.nextOffset(bytes, index) > partition.logStartOffset();
     }
 

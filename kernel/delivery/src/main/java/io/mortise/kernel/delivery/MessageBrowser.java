@@ -36,24 +36,27 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Reads partitions of a topic for people and tools: in the order of time, as far as each partition
- * keeps to it, in answers of bounded size. Keeps nothing between calls. Any thread; blocks, so on
- * no event loop.
+ * Reads the partitions of a topic for administrators and tools, and returns results of bounded
+ * size. Messages are in timestamp order to the extent that each partition is. No state is kept
+ * between calls. Thread-safe; the methods block and must not be called on an event loop.
  */
 public final class MessageBrowser implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MessageBrowser.class);
     private static final int FETCH_BYTES = 256 << 10;
 
-    /** Read at once for each message that is picked. */
+    /** The number of bytes to request for each message that is read by offset. */
     private static final long PICK_BYTES = 1024;
 
-    /** Read for one answer, wanted or not. */
+    /** The maximum number of bytes scanned for one result, whether they match or not. */
     private static final long MAX_SCANNED_BYTES = 64 << 20;
 
-    /** Held for one answer, beside one message of each partition. */
+    /** The maximum number of bytes buffered for one result, plus one message for each partition. */
     private static final long MAX_HELD_BYTES = 16 << 20;
 
-    /** Fewer than requests that run at once, so that others are answered meanwhile. */
+    /**
+     * The maximum number of waiting requests. It is below the limit on concurrent requests, so that
+     * other requests are still served.
+     */
     private static final int MAX_WAITING = 16;
 
     private final Clock clock;
@@ -67,12 +70,13 @@ public final class MessageBrowser implements AutoCloseable {
     }
 
     /**
-     * What is looked for.
+     * A search for messages.
      *
-     * @param partitions of one topic
-     * @param wanted by address and key
-     * @param messages at most
-     * @param bytes of values, at most; the first message comes whatever its size
+     * @param partitions the partitions to read, all of one topic
+     * @param wanted selects the messages to return
+     * @param messages the maximum number of messages
+     * @param bytes the maximum total size of the values; the first message is returned regardless
+     *     of its size
      */
     public record Query(
             List<Partition> partitions, Predicate<Match> wanted, int messages, int bytes) {
@@ -81,23 +85,26 @@ public final class MessageBrowser implements AutoCloseable {
         }
     }
 
-    /** What a message is judged by. */
+    /** The properties of a message that a query can test. */
     public interface Match {
         String address();
 
-        /** Null if the record has none. */
+        /** Returns the record key, or null if there is none. */
         byte @Nullable [] key();
 
-        /** Whether these bytes are in its key, its value, or the name or value of a header. */
+        /**
+         * Returns true if the bytes occur in the key, the value, or the name or value of a header.
+         */
         boolean contains(byte[] bytes);
     }
 
     /**
-     * An answer.
+     * The result of a query.
      *
-     * @param next where to read on, by partition
-     * @param end whether that is the end of all of them
-     * @param partial of the newest: the search gave up before it had found as many as were wanted
+     * @param next the next offset to read, by partition
+     * @param end true if the end of all partitions was reached
+     * @param partial true if a search for the newest messages reached the scan limit before it
+     *     found the requested number
      */
     public record Found(
             List<BrowsedMessage> messages,
@@ -110,9 +117,10 @@ public final class MessageBrowser implements AutoCloseable {
     }
 
     /**
-     * Reads on from {@code positions}.
+     * Reads messages starting at {@code positions}.
      *
-     * @param positions by partition; where none is given, from the end
+     * @param positions the start offsets by partition; a partition without an entry starts at its
+     *     end
      */
     public Found read(Query query, SortedMap<Integer, Long> positions) {
         return new Reading(query, positions).run();
@@ -123,21 +131,23 @@ public final class MessageBrowser implements AutoCloseable {
         return new Newest(query).run();
     }
 
-    /** Is shown the messages that were picked. */
+    /** Receives the messages that were read by offset. */
     @FunctionalInterface
     public interface Picked {
         /**
-         * @param stored the same message; borrowed
-         * @return whether to go on
+         * Receives one message.
+         *
+         * @param stored a borrowed view of the same message
+         * @return true to continue
          */
         boolean message(BrowsedMessage message, RecordView stored);
     }
 
     /**
-     * Shows the messages at these offsets, as far as the log still has them.
+     * Passes the messages at the given offsets to {@code picked}, if the log still contains them.
      *
-     * @param offsets shown in ascending order
-     * @return false if {@code picked} wanted no more
+     * @param offsets the offsets, which are visited in ascending order
+     * @return false if {@code picked} ended the iteration
      */
     public boolean pick(Partition partition, List<Long> offsets, Picked picked) {
         var left = new TreeSet<>(offsets);
@@ -160,7 +170,10 @@ public final class MessageBrowser implements AutoCloseable {
         return goesOn[0];
     }
 
-    /** Where the first record of at least that time is in each partition, or its end. */
+    /**
+     * R, for each partition, the offset of the first record at or after the timestamp, or the end
+     * offset if there is none.
+     */
     public static SortedMap<Integer, Long> at(List<Partition> partitions, long timestampMillis) {
         SortedMap<Integer, Long> positions = new TreeMap<>();
         for (Partition partition : partitions) {
@@ -182,9 +195,10 @@ public final class MessageBrowser implements AutoCloseable {
     }
 
     /**
-     * As {@link #read}; where nothing is there yet, waits so long for a message.
+     * Reads as {@link #read} does, but waits up to {@code nanos} for a message if none is
+     * available.
      *
-     * @param idle runs each wait, during which no message is held
+     * @param idle runs each wait; no message is buffered during a wait
      */
     public Found follow(
             Query query, SortedMap<Integer, Long> positions, long nanos, Consumer<Runnable> idle) {
@@ -209,7 +223,10 @@ public final class MessageBrowser implements AutoCloseable {
         }
     }
 
-    /** Waits until there is something behind one of the positions, or it is over. */
+    /**
+     * Waits until a partition has records after its position, the timeout expires or the browser
+     * closes.
+     */
     private void await(
             List<Partition> partitions,
             SortedMap<Integer, Long> positions,
@@ -238,13 +255,13 @@ public final class MessageBrowser implements AutoCloseable {
         }
     }
 
-    /** The broker stops: nothing is waited for any more. */
+    /** Ends all waits because the broker is stopping. */
     @Override
     public void close() {
         closing.complete(null);
     }
 
-    /** Steps through one partition, as far as an answer looks. */
+    /** Reads one partition step by step for one query. */
     private final class Steps {
         private final BatchWalk.Source source;
         private final BatchWalk walk = new BatchWalk();
@@ -271,13 +288,13 @@ public final class MessageBrowser implements AutoCloseable {
         }
 
         /**
-         * Shows what comes next.
+         * Performs one read and passes its records to the visitor.
          *
-         * @return bytes read
+         * @return the number of bytes read
          */
         long step(BatchWalk.Visitor visitor) {
             try (FetchedBatches batches = cursor.read()) {
-                boolean cut = batches.sizeInBytes() == 0; // the log failed and is shorter now
+                boolean cut = batches.sizeInBytes() == 0; // the log was truncated after a failure
                 cursor.moveTo(
                         cut
                                 ? end
@@ -292,7 +309,7 @@ public final class MessageBrowser implements AutoCloseable {
         }
     }
 
-    /** What of a record is asked for is made once. */
+    /** Exposes a record to a query's predicate, and decodes fields on demand. */
     private record Seen(RecordView record) implements Match {
         @Override
         public String address() {
@@ -324,7 +341,7 @@ public final class MessageBrowser implements AutoCloseable {
         }
     }
 
-    /** One partition's part of a reading: what was found and is not yet in the answer. */
+    /** The read state of one partition, with the matches that are not yet in the result. */
     private final class Lane {
         private final int partition;
         private final Steps steps;
@@ -346,7 +363,7 @@ public final class MessageBrowser implements AutoCloseable {
         }
     }
 
-    /** Merges the partitions by time, each read as far as the answer needs it. */
+    /** Merges the partitions by timestamp, reading each only as far as the result requires. */
     private final class Reading {
         private final Query query;
         private final List<Lane> lanes = new ArrayList<>();
@@ -388,7 +405,10 @@ public final class MessageBrowser implements AutoCloseable {
             return new Found(answer, positions, end, false);
         }
 
-        /** Null if there is none, or finding it takes more than an answer may. */
+        /**
+         * Returns the partition with the earliest next message, or null if there is none within the
+         * limits of one result.
+         */
         private @Nullable Lane earliest() {
             Lane earliest = null;
             for (Lane lane : lanes) {
@@ -435,10 +455,10 @@ public final class MessageBrowser implements AutoCloseable {
         return ends;
     }
 
-    /** Where a message is, without its body. */
+    /** The location and size of a message, without its content. */
     private record Place(Partition partition, long offset, long timestampMillis, int size) {}
 
-    /** Looks back from the ends, in growing steps. */
+    /** Searches backwards from the end of each partition, in steps of increasing size. */
     private final class Newest {
         private static final int FIRST_STEP = 64;
 
@@ -472,7 +492,7 @@ public final class MessageBrowser implements AutoCloseable {
             return new Found(messagesAt(chosen.reversed()), ends, true, gaveUp);
         }
 
-        /** Reads these and no others: those of a search may lie far apart. */
+        /** Reads only the chosen messages, because the matches of a search may be far apart. */
         private List<BrowsedMessage> messagesAt(List<Place> chosen) {
             Map<Partition, List<Long>> offsets = new HashMap<>();
             chosen.forEach(
@@ -512,7 +532,7 @@ public final class MessageBrowser implements AutoCloseable {
             return newest;
         }
 
-        /** The last of one partition, oldest first. */
+        /** Returns the locations of the newest matches in one partition, oldest first. */
         private ArrayDeque<Place> places(Partition partition) {
             var places = new ArrayDeque<Place>();
             long start = partition.logStartOffset();

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * The headers that a message gets in the log: its own, and the broker's where they say more than
- * the default. Reused for one message after the other; not thread-safe.
+ * Encodes the stored headers of a message: the user's headers, and the broker's reserved headers
+ * for values that differ from the default. An instance is reused for successive messages. Not
+ * thread-safe.
  */
 public final class MessageHeaders {
     private static final byte[] QOS = HeaderNames.QOS.getBytes(US_ASCII);
@@ -36,8 +37,8 @@ public final class MessageHeaders {
     /**
      * Encodes the headers of {@code message}.
      *
-     * @param origin client id of the publisher where it must be known, or null
-     * @param exactlyOnce identity of an exactly-once publish, or null
+     * @param origin the publisher's client id if readers need it, or null
+     * @param exactlyOnce the identity of an exactly-once publish, or null
      */
     public void encode(Message message, byte @Nullable [] origin, byte @Nullable [] exactlyOnce) {
         bytes.clear();
@@ -81,17 +82,17 @@ public final class MessageHeaders {
         };
     }
 
-    /** The encoded headers; borrowed until the next {@link #encode}. */
+    /** Returns the encoded headers. The buffer is valid until the next call to {@link #encode}. */
     public ByteBuf bytes() {
         return bytes;
     }
 
-    /** When the message says it is due, since 1970; 0 if it does not. */
+    /** Returns the message's due time in milliseconds since the epoch, or 0 if it has none. */
     long dueMillis() {
         return dueMillis;
     }
 
-    /** How many there are. */
+    /** Returns the number of encoded headers. */
     public int count() {
         return count;
     }

@@ -7,13 +7,14 @@ import io.mortise.kernel.record.HeaderCursor;
 import io.netty.buffer.ByteBuf;
 
 /**
- * What the broker's own headers say of a record ({@link io.mortise.spi.record.HeaderNames}). Loaded
- * for one record after the other; not thread-safe.
+ * The decoded values of the broker's reserved headers of a record ({@link
+ * io.mortise.spi.record.HeaderNames}). An instance is reused for successive records. Not
+ * thread-safe.
  */
 final class OwnHeaders {
     private static final long MILLIS_PER_SECOND = 1000;
 
-    /** How many there are, those for other readers among them. */
+    /** The number of reserved headers, including those that this class does not decode. */
     int count;
 
     int qos;
@@ -21,21 +22,21 @@ final class OwnHeaders {
     boolean utf8;
     boolean refused;
 
-    /** -1: for ever. */
+    /** The lifetime, or -1 if the message never expires. */
     long lifetimeMillis;
 
-    /** 0: at once. */
+    /** The due time, or 0 if the message is due immediately. */
     long dueMillis;
 
     int priority;
 
-    /** Where the publisher's client id is. */
+    /** The buffer index of the publisher's client id. */
     int originIndex;
 
-    /** -1: there is none. */
+    /** The length of the publisher's client id, or -1 if there is none. */
     int originLength;
 
-    /** Of a record that has none. */
+    /** Resets the values to those of a record without reserved headers. */
     void clear() {
         count = 0;
         qos = 1;
@@ -48,7 +49,10 @@ final class OwnHeaders {
         originLength = -1;
     }
 
-    /** Whether the cursor is at one of them; true only of batches that the broker built. */
+    /**
+     * Returns true if the cursor is at a reserved header. The result is only meaningful for batches
+     * that the broker built.
+     */
     static boolean is(HeaderCursor header) {
         int at = header.nameIndex();
         return header.nameLength() == 3
@@ -56,7 +60,7 @@ final class OwnHeaders {
                 && header.buffer().getByte(at + 1) == '.';
     }
 
-    /** Reads those that are left of the cursor. */
+    /** Decodes the reserved headers among the cursor's remaining headers. */
     void load(HeaderCursor headers) {
         while (headers.next()) {
             if (is(headers)) {
@@ -83,7 +87,7 @@ final class OwnHeaders {
                 originLength = length;
             }
             default -> {
-                // meant for another reader
+                // Other components decode this header.
             }
         }
     }

@@ -10,8 +10,8 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
 
 /**
- * Shows all messages of one partition to one listener, from an offset on and in the order of their
- * offsets: it waits at a transaction that is open. Used on the loop.
+ * Delivers all messages of one partition to one listener in offset order, starting at a given
+ * offset. The reader waits at an open transaction. Confined to one event loop.
  */
 final class OwnPlaceReader implements MessageReader, PickingReader.Picker {
     private final DeliveryLoop owner;
@@ -25,8 +25,10 @@ final class OwnPlaceReader implements MessageReader, PickingReader.Picker {
     private boolean closed;
 
     /**
-     * @param offset where it begins, or where the log begins if that is later
-     * @param ended runs once it is closed
+     * Creates a reader and schedules its first read.
+     *
+     * @param offset the start offset; the log start offset is used if it is higher
+     * @param ended called when the reader is closed
      */
     OwnPlaceReader(
             DeliveryLoop owner,
@@ -58,7 +60,9 @@ final class OwnPlaceReader implements MessageReader, PickingReader.Picker {
         }
     }
 
-    /** Behind what is under way: a listener is never told within its own call. */
+    /**
+     * Schedules the next step as a separate task, so that the listener is never called reentrantly.
+     */
     @Override
     public void goOn() {
         if (!scheduled && !waiting && !closed) {

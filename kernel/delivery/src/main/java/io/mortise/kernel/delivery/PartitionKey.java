@@ -6,9 +6,9 @@ package io.mortise.kernel.delivery;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
 
-/** Names a partition for as long as its topic lives. */
+/** Identifies a partition for the lifetime of its topic. */
 public record PartitionKey(TopicId topic, int index) {
-    /** The name of a partition. */
+    /** Returns the key of a partition. */
     public static PartitionKey of(Partition partition) {
         return new PartitionKey(partition.topic().id(), partition.index());
     }

@@ -15,9 +15,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The stamped batches of one partition that are not visible yet. It makes the writers of all loops
- * append in the order of their stamps, and tells feeds the earliest stamp that is still to come.
- * Thread-safe.
+ * Tracks the stamped batches of one partition that are not visible yet. It makes the writers of all
+ * event loops append in stamp order, and gives feeds the earliest pending stamp. Thread-safe.
  */
 final class PartitionOrder {
     /** Returned in place of a stamp if no batch is pending. */
@@ -93,7 +92,7 @@ final class PartitionOrder {
         return appended.peek();
     }
 
-    /** One batch's place in the queue. Used by the batch's writer. */
+    /** The queue entry of one batch. Used by the batch's writer. */
     final class Ticket {
         private long stamp;
         private long endOffset;
@@ -122,9 +121,9 @@ final class PartitionOrder {
         }
 
         /**
-         * Returns true when the batch may be appended. This blocks only for threads that are
-         * copying an earlier batch into the log's memory. Behind a parked ticket it parks and
-         * returns false.
+         * Returns true when the batch may be appended. Blocks only while other threads copy an
+         * earlier batch into the log's memory. If a ticket in the queue is parked, parks this
+         * ticket too and returns false.
          */
         boolean awaitTurn(Runnable retry) {
             lock.lock();
@@ -143,9 +142,9 @@ final class PartitionOrder {
         }
 
         /**
-         * Keeps the place for a later task of the writer.
+         * Keeps the ticket's queue position until the writer retries in a later task.
          *
-         * @param retry called on any thread if the ticket becomes the first
+         * @param retry called on any thread when the ticket reaches the head of the queue
          */
         void park(Runnable retry) {
             lock.lock();

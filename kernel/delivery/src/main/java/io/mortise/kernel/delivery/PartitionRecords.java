@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/** The kernel's batches, selectors and codecs, lent to protocols. */
+/** Gives protocol plugins access to the kernel's batch builder, readers, selectors and codecs. */
 final class PartitionRecords implements Records {
     private final DeliveryServices services;
 

@@ -25,9 +25,10 @@ import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Joins what one loop appends to one partition in an {@link AppendRound} into one batch. Batches
- * wait here, in order, while the partition is full, the previous batch has no answer yet, or
- * another loop has a waiting batch with an earlier stamp. Used on that loop only.
+ * Combines the records that one event loop appends to one partition in an {@link AppendRound} into
+ * one batch. Batches are queued here in order while the partition applies backpressure, the
+ * previous append has no result yet, or another loop has a waiting batch with an earlier stamp.
+ * Confined to that event loop.
  */
 final class PartitionWriter {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionWriter.class);
@@ -52,7 +53,7 @@ final class PartitionWriter {
     private boolean awaitsPartition;
     private long delayMillis;
 
-    /** Writes to partition {@code index} of {@code topic}. */
+    /** Creates a writer for partition {@code index} of {@code topic}. */
     PartitionWriter(AppendRound round, Topic topic, int index) {
         this.turn = round.turn();
         this.round = round;
@@ -63,16 +64,16 @@ final class PartitionWriter {
         topicChanged();
     }
 
-    /** Looks at the topic's configs again. */
+    /** Reloads the topic's delay setting. */
     void topicChanged() {
         try {
             delayMillis = Long.parseLong(topic.config(HeldMessages.DELAY_CONFIG));
         } catch (IllegalArgumentException e) {
-            delayMillis = 0; // of a topic that knows no such config
+            delayMillis = 0; // the topic does not support this config
         }
     }
 
-    /** How long the topic delays messages that name no time of their own. */
+    /** Returns the topic's delay for messages that have no due time of their own. */
     long delayMillis() {
         return delayMillis;
     }
@@ -85,33 +86,36 @@ final class PartitionWriter {
         try {
             return Integer.parseInt(topic.config("max.message.bytes"));
         } catch (IllegalArgumentException e) {
-            return FULL_BYTES; // the partition refuses what is too large for it
+            return FULL_BYTES; // the partition itself refuses oversized batches
         }
     }
 
-    /** Partition number. */
+    /** Returns the partition number. */
     int index() {
         return index;
     }
 
-    /** Whether appends wait for room; then do not bring more before {@link #whenOpen}. */
+    /**
+     * Returns true if batches are waiting. The caller should then pause until {@link #whenOpen}
+     * calls back.
+     */
     boolean blocked() {
         return !blocked.isEmpty();
     }
 
-    /** Runs {@code task} once on the loop when nothing waits any more. */
+    /** Runs {@code task} once on the event loop when no batch is waiting any more. */
     void whenOpen(Runnable task) {
         waiting.add(task);
     }
 
-    /** What was appended last is {@code who}'s. */
+    /** Records {@code who} as the publisher of the last appended record. */
     void by(Publishing who) {
         if (open != null) {
             open.by(who);
         }
     }
 
-    /** Whether something of {@code who} waits for room. */
+    /** Returns true if a waiting batch contains a record published by {@code who}. */
     boolean holds(Publishing who) {
         for (PendingBatch batch : blocked) {
             if (batch.holds(who)) {
@@ -122,11 +126,11 @@ final class PartitionWriter {
     }
 
     /**
-     * Appends a record; everything is borrowed and copied.
+     * Appends a record. All buffers are borrowed and copied.
      *
-     * @param level when {@code callback} is told: SEQUENCED or DURABLE
-     * @param callback told once, on the loop, never before this returns
-     * @param sequenced told of the record's place before {@code callback}
+     * @param level the level at which {@code callback} is called: SEQUENCED or DURABLE
+     * @param callback called once on the event loop, never before this method returns
+     * @param sequenced notified of the record's offset before {@code callback} is called
      */
     void append(
             PublishSequence sequence,
@@ -188,7 +192,10 @@ final class PartitionWriter {
         }
     }
 
-    /** Returns false if the batch must wait: for its turn, for an answer or for room. */
+    /**
+     * Tries to append a batch. Returns false if it must wait for an earlier batch, for the append
+     * result or for capacity.
+     */
     private boolean submit(PendingBatch batch) {
         Runnable retry = retryOn(batch.ticket);
         if (!batch.ticket.awaitTurn(retry)) {
@@ -212,7 +219,10 @@ final class PartitionWriter {
         return () -> executeOrLeave(this::retry, ticket);
     }
 
-    /** A loop that has ended must not keep other loops from appending. Any thread. */
+    /**
+     * Runs a task on the event loop, or removes the ticket if the loop has terminated, so that
+     * other loops can still append. Thread-safe.
+     */
     private void executeOrLeave(Runnable task, PartitionOrder.Ticket ticket) {
         if (!turn.execute(task)) {
             ticket.leave();
@@ -248,7 +258,7 @@ final class PartitionWriter {
                 answered);
     }
 
-    /** Does as the answer says; returns false if the partition is full. */
+    /** Handles the append result, and returns false if the partition has no capacity. */
     private boolean settle(PendingBatch batch) {
         Refusal refusal = placement.refusal();
         if (refusal == null) {
@@ -269,7 +279,7 @@ final class PartitionWriter {
         round.addCallback(() -> batch.fail(turn.loop(), refusal));
     }
 
-    /** The answer to the first batch that waits has come. */
+    /** Called when the append result of the first waiting batch arrives. */
     private void answered() {
         PendingBatch batch = blocked.element();
         Lock placing = batch.placing();
@@ -305,6 +315,7 @@ final class PartitionWriter {
             waiting.clear();
         }
         round.runCallbacks();
-        tasks.forEach(Runnable::run); // Not as callbacks: those can run in the middle of a publish.
+        // Not run as round callbacks, because those can run in the middle of a publish.
+        tasks.forEach(Runnable::run);
     }
 }

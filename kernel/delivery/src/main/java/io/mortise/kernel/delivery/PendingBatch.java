@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 
-/** One batch on its way into a partition, and who wants to hear of it. */
+/** A batch that is being appended to a partition, with its callbacks and listeners. */
 final class PendingBatch implements Partition.AppendCallback {
     final ByteBuf bytes;
     final PartitionOrder.Ticket ticket;
@@ -29,7 +29,7 @@ final class PendingBatch implements Partition.AppendCallback {
     private int[] deltas = {};
     private @Nullable Lock placing;
 
-    /** Takes {@code bytes}. */
+    /** Creates a batch that takes ownership of {@code bytes}. */
     PendingBatch(ByteBuf bytes, PartitionOrder.Ticket ticket) {
         this.ticket = ticket;
         this.bytes = bytes;
@@ -58,7 +58,7 @@ final class PendingBatch implements Partition.AppendCallback {
         return placing;
     }
 
-    /** Told of the place while that is locked. */
+    /** Notifies the listeners of their offsets. The caller holds the lock from {@link #placing}. */
     void placed(Topic topic, int partition, Placement placement) {
         for (int i = 0; i < listeners.size() && placement.refusal() == null; i++) {
             long offset = placement.baseOffset() + deltas[i];
@@ -66,8 +66,8 @@ final class PendingBatch implements Partition.AppendCallback {
         }
     }
 
-    /** Some of it is {@code who}'s. */
-    @SuppressWarnings("ReferenceEquality") // the same one mostly comes again
+    /** Records that the batch contains a message published by {@code who}. */
+    @SuppressWarnings("ReferenceEquality") // consecutive records usually have the same publisher
     void by(Publishing who) {
         if (publishers.isEmpty() || publishers.getLast() != who) {
             publishers.add(who);
@@ -100,7 +100,7 @@ final class PendingBatch implements Partition.AppendCallback {
         atDurable.clear();
     }
 
-    /** Nothing of it has a place. */
+    /** Fails all callbacks of a batch that was not appended. */
     void fail(Executor loop, Refusal refusal) {
         bytes.release();
         loop.execute(

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Counts the messages that wait for a subscriber, by reading the logs from its positions. The work
- * is limited by a budget for all calls together. For a thread that may block.
+ * Counts the messages that are pending for a subscriber by reading the logs from its positions. All
+ * calls share one read budget. The methods may block.
  */
 public final class PendingMessages {
     private static final int MIN_READ_COST_BYTES = 1024;
@@ -32,22 +32,27 @@ public final class PendingMessages {
     private int unfinished;
 
     /**
-     * @param budgetBytes roughly how much may be read
+     * Creates a counter.
+     *
+     * @param budgetBytes the approximate maximum number of bytes to read
      */
     public PendingMessages(DeliveryServices services, long budgetBytes) {
         this.services = services;
         this.budgetBytes = budgetBytes;
     }
 
-    /** Returns how many counts stopped early, for lack of budget or at an unreadable log. */
+    /**
+     * Returns the number of counts that stopped early because the budget was exhausted or a log was
+     * unreadable.
+     */
     public int unfinished() {
         return unfinished;
     }
 
     /**
-     * Counts the visible messages from a position on that one of the filters matches.
+     * Counts the visible messages after a position that match one of the filters.
      *
-     * @param wanted decides on each matching message
+     * @param wanted returns true for each matching message that is to be counted
      * @param max the count at which the search may stop
      */
     public long count(

@@ -10,13 +10,13 @@ import io.mortise.spi.broker.Partition.Visibility;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Reads chosen records of one partition, in order and in bounded steps, and holds no memory between
- * them. Used on the loop.
+ * Reads selected records of one partition in order and in bounded steps, and retains no buffers
+ * between steps. Confined to one event loop.
  */
 public final class PickingReader implements LogCursor.Reader {
-    /** Who chooses. */
+    /** Selects and receives the records. */
     public interface Picker {
-        /** The first offset that is wanted, at or past {@code from}; -1 for none. */
+        /** Returns the first wanted offset at or after {@code from}, or -1 if there is none. */
         long wanted(long from);
 
         /** Returns true if a wanted record is offered even if its transaction was aborted. */
@@ -27,19 +27,22 @@ public final class PickingReader implements LogCursor.Reader {
         /**
          * Offers a wanted record.
          *
-         * @param record borrowed
-         * @return false if it must wait, and all behind it
+         * @param record the borrowed record
+         * @return false if this record and all later records must wait
          */
         boolean take(RecordView record);
 
-        /** Whatever was wanted from {@code from} to below {@code to} is not in the log any more. */
+        /**
+         * Called when the wanted records from {@code from} to {@code to} (exclusive) are no longer
+         * in the log.
+         */
         void gone(long from, long to);
 
-        /** Something was read: go on with the next step. */
+        /** Called when a read has completed and the next step can run. */
         void goOn();
     }
 
-    /** What it takes at once in the end, while all is taken. */
+    /** The maximum read size, which is reached while the picker accepts all records. */
     private static final int MAX_STEP_BYTES = 8 * LogReader.STEP_BYTES;
 
     private final DeliveryLoop owner;
@@ -51,14 +54,17 @@ public final class PickingReader implements LogCursor.Reader {
     private final BatchWalk.Choice choice = from -> Math.max(from, this.next);
     private long next;
 
-    /** What is read at once: more from one step to the next while all of it is taken. */
+    /** The current read size. It doubles with each step in which all records are accepted. */
     private int stepBytes = LogReader.STEP_BYTES;
 
-    // Of the batches that are shown.
+    // The end offset (exclusive) of the batches that are being offered.
     private long limit;
     private boolean refused;
 
-    /** Reads records of {@code partition} that a feed has offered, on the loop of {@code owner}. */
+    /**
+     * Creates a reader for records that a feed has already offered. It runs on the event loop of
+     * {@code owner}.
+     */
     public PickingReader(DeliveryLoop owner, Partition partition, Picker picker) {
         this(owner, partition, Visibility.COMMITTED, picker);
     }
@@ -70,7 +76,7 @@ public final class PickingReader implements LogCursor.Reader {
         this.cursor = new LogCursor(owner, partition, sees, this);
     }
 
-    /** One past the last offset that can be wanted. */
+    /** Returns the end (exclusive) of the offsets that can be read. */
     long end() {
         return cursor.end();
     }
@@ -86,9 +92,10 @@ public final class PickingReader implements LogCursor.Reader {
     }
 
     /**
-     * Makes one step, as far as records are taken. Within a run of the loop.
+     * Performs one read, and offers records for as long as the picker accepts them. Must be called
+     * within a run of the delivery loop.
      *
-     * @return whether another step is worth making at once
+     * @return true if another step can follow immediately
      */
     public boolean step() {
         if (cursor.reading()) {
@@ -112,11 +119,13 @@ public final class PickingReader implements LogCursor.Reader {
         boolean more = show(batches);
         owner.endRun();
         if (more || next < 0) {
-            picker.goOn(); // otherwise who has no room says when there is
+            picker.goOn(); // otherwise the picker resumes the reader when it has capacity
         }
     }
 
-    /** Neither retention nor damage waits for queues. */
+    /**
+     * Skips offsets that retention deleted or that are damaged, even if they were not delivered.
+     */
     @Override
     public void lost(long from, long to) {
         picker.gone(from, to);
@@ -128,13 +137,11 @@ public final class PickingReader implements LogCursor.Reader {
         picker.goOn();
     }
 
-    /**
-     * @return whether all that was wanted of these was taken
-     */
+    /** Offers the wanted records of the batches, and returns true if all were accepted. */
     private boolean show(FetchedBatches batches) {
         try (batches) {
             long end = batches.nextOffset();
-            next = picker.wanted(next); // it may have changed while they were read
+            next = picker.wanted(next); // the wanted offset may have changed during the read
             if (next < 0 || next >= end || batches.sizeInBytes() == 0) {
                 return next >= 0 && batches.sizeInBytes() > 0;
             }
@@ -142,7 +149,7 @@ public final class PickingReader implements LogCursor.Reader {
             refused = false;
             owner.walk().walk(batches, source, next, owner.nowMillis(), bookmark, choice, visitor);
             if (!refused && next >= 0 && next < end) {
-                picker.gone(next, end); // compacted, or nobody can read it
+                picker.gone(next, end); // removed by compaction, or unreadable
             }
             if (refused) {
                 cursor.keepRest(batches, next);

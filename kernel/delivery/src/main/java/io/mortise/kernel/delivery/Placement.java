@@ -8,21 +8,24 @@ import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
-/** Where one address goes, and who was last seen to have the right to publish there. */
+/**
+ * The cached partition and key of one address, with the client that was last authorized to publish
+ * to it.
+ */
 final class Placement {
     final Address address;
     final TopicRoute route;
     final PartitionWriter writer;
     final int keyFrom;
 
-    /** -1 for a null key. */
+    /** The key length, or -1 for a null key. */
     final int keyLength;
 
     private @Nullable Principal allowed;
     private String host = "";
     private long rulesVersion;
 
-    /** Null if it is no matter. */
+    /** The authorized client id, or null if the decision does not depend on the client id. */
     private @Nullable String id;
 
     Placement(
@@ -35,7 +38,10 @@ final class Placement {
     }
 
     /**
-     * @param version of the rules as of now
+     * Returns true if the cached authorization applies to the client, or its protocol has
+     * authorized it.
+     *
+     * @param version the current version of the access rules
      */
     boolean allowed(Publishing who, long version) {
         return rulesVersion == version
@@ -46,12 +52,14 @@ final class Placement {
     }
 
     /**
-     * @param version of the rules, read before they were asked
-     * @param byId whether the same was not said of other clients of that user
+     * Caches that the client may publish to the address.
+     *
+     * @param version the version of the access rules, read before they were checked
+     * @param byId true if the decision may differ for other client ids of the same user
      */
     void allow(Publishing who, long version, boolean byId) {
         if (who.authorized()) {
-            return; // which says nothing about the next one
+            return; // authorization by the protocol does not extend to the next publish
         }
         allowed = who.principal();
         host = who.host();

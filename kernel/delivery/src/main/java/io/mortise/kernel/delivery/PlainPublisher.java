@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
 
-/** Publishes for a client that has no session. Used on its loop. */
+/** Publishes for a client that has no session. Confined to the client's event loop. */
 final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPublisher.Client {
     private static final Refusal RETAINED =
-            new Refusal(Reason.INVALID_REQUEST, "only sessions publish messages to be retained");
+            new Refusal(
+                    Reason.INVALID_REQUEST,
+                    "only clients with a session can publish retained messages");
 
     private final LoopContexts contexts;
     private final LoopContext context;
@@ -52,7 +54,10 @@ final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPub
         return host;
     }
 
-    /** It has none: a rule that speaks of ids does not mean it. */
+    /**
+     * Returns a placeholder, because the client has no id. Rules that refer to client ids do not
+     * apply to it.
+     */
     @Override
     public String id() {
         return AccessRule.CLIENT_ID;

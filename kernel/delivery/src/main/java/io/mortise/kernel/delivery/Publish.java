@@ -10,10 +10,11 @@ import io.mortise.spi.broker.PublishCallback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One publish that could not go its way at once, or that more than a callback depends on.
+ * The arguments of a publish that cannot take the fast path, because it must wait or needs further
+ * processing.
  *
- * @param message its payload is owned
- * @param exactlyOnce identity of an exactly-once publish, or null
+ * @param message the message, whose payload this object owns
+ * @param exactlyOnce the identity of an exactly-once publish, or null
  */
 record Publish(
         Publishing who,

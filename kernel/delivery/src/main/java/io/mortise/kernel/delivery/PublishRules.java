@@ -21,30 +21,41 @@ import io.mortise.spi.security.Security;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why a client may not publish to an address: asked with each publish, and ahead for a will. */
+/**
+ * Checks whether a client may publish to an address. The checks run for each publish, and in
+ * advance for a will.
+ */
 public final class PublishRules {
-    /** What addresses begin with that only the broker publishes to. */
+    /** The prefix of the addresses to which only the broker may publish. */
     public static final String OF_THE_BROKER = "$SYS/broker/";
 
-    /** Where mosquitto's bridges say on the other broker whether they are connected. */
+    /**
+     * The prefix under which Mosquitto bridges publish their connection state on the remote broker.
+     */
     private static final String OF_BRIDGES = OF_THE_BROKER + "connection/";
 
     private PublishRules() {}
 
-    /** The refusal that publishing {@code message} would meet now, or null. */
+    /**
+     * Returns the refusal that publishing {@code message} would cause now, or null if it is
+     * allowed.
+     */
     public static @Nullable Refusal ahead(
             DeliveryServices services, TenantId tenant, Publishing who, Message message) {
         Refusal refusal = address(services, who, message.address());
         return refusal == null ? topic(services, tenant, who, message) : refusal;
     }
 
-    /** What is wrong with the address itself, or with the right to write there. */
+    /**
+     * Returns a refusal if the address is invalid or the client may not write to it, otherwise
+     * null.
+     */
     static @Nullable Refusal address(DeliveryServices services, Publishing who, Address address) {
         byte[] bytes = address.bytes();
         if (!AddressText.legal(bytes, 0, bytes.length)) {
             return new Refusal(
                     Reason.INVALID_REQUEST,
-                    "the address is not UTF-8 text without control characters");
+                    "the address must be valid UTF-8 without control characters");
         }
         int levels = AddressText.levels(bytes);
         if (levels > AddressText.MAX_LEVELS) {
@@ -82,8 +93,10 @@ public final class PublishRules {
     }
 
     /**
-     * An acknowledgement would promise that it is kept for those who are not here now. Bridges get
-     * one all the same: they tell their state at QoS 1, also in their will, or do not connect.
+     * Checks a publish to an address that is never stored. QoS 1 and 2 are refused, because an
+     * acknowledgement would imply that the message is kept for offline subscribers. Bridges may use
+     * QoS 1, because they publish their state and their will at that level and cannot connect
+     * otherwise.
      */
     static @Nullable Refusal unstored(Message message) {
         String address = message.address().toString();
@@ -98,7 +111,7 @@ public final class PublishRules {
                 : new Refusal(
                         Reason.INVALID_REQUEST,
                         message.address()
-                                + ": messages to '$' addresses are not kept, publish them at QoS"
+                                + ": messages to '$' addresses are not stored; publish them at QoS"
                                 + " 0");
     }
 
@@ -108,13 +121,16 @@ public final class PublishRules {
         return there ? null : creation(services, who, TopicNames.CATCH_ALL);
     }
 
-    /** A topic of the broker's own. */
+    /** Returns the refusal for a publish to an internal topic. */
     static Refusal internal(String name) {
         return new Refusal(
                 Reason.NOT_AUTHORIZED, "topic '" + name + "' is internal: publishing is refused");
     }
 
-    /** Whether a name differs from a topic's only where metrics could not tell them apart. */
+    /**
+     * Returns true if the name differs from an existing topic's name only in characters that metric
+     * names do not distinguish.
+     */
     static boolean collides(Topics topics, TenantId tenant, String name) {
         String key = TopicNames.collisionKey(name);
         for (Topic topic : topics.all(tenant)) {
@@ -126,7 +142,7 @@ public final class PublishRules {
         return false;
     }
 
-    /** Whether the right to create an absent topic is lacking. */
+    /** Returns a refusal if the client may not create the topic, otherwise null. */
     static @Nullable Refusal creation(DeliveryServices services, Publishing who, String name) {
         return allowed(services, who, Operation.CREATE, name)
                 ? null

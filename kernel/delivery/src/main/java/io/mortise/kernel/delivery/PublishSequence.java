@@ -8,7 +8,8 @@ import java.util.ArrayDeque;
 
 /**
  * Keeps one client's requests in the order in which it sent them: ranks its records within an
- * {@link AppendRound}, and queues requests behind one that has to wait. Used on the client's loop.
+ * {@link AppendRound}, and queues requests after one that has to wait. Confined to the client's
+ * event loop.
  */
 public final class PublishSequence {
     private @Nullable PartitionWriter lastWriter;

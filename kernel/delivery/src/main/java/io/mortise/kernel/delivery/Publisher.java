@@ -22,9 +22,10 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * Publishes for the sessions of one tenant on one loop: checks, finds the place, encodes, and joins
- * what one turn brings for one partition. A publish to a topic that is being created waits for it
- * without holding up other clients; the messages of one client keep their order. Used on that loop.
+ * Publishes for the clients of one tenant on one event loop. It authorizes each message, selects
+ * its partition, encodes it, and combines one loop iteration's messages for a partition into a
+ * batch. A publish to a topic that is being created waits without blocking other clients, and the
+ * messages of one client keep their order. Confined to that event loop.
  */
 public final class Publisher {
     private static final int PLACEMENTS = 4096;
@@ -60,13 +61,13 @@ public final class Publisher {
     }
 
     /**
-     * Publishes.
+     * Publishes a message.
      *
-     * @param message its payload is taken, always
-     * @param exactlyOnce identity of an exactly-once publish, or null
-     * @param callback told once, on the loop, never before this returns: at QoS 0 when it has its
-     *     place, otherwise when durable
-     * @param sequenced told of the place before that
+     * @param message the message; ownership of its payload always passes to this method
+     * @param exactlyOnce the identity of an exactly-once publish, or null
+     * @param callback called once on the event loop, never before this method returns: at QoS 0
+     *     when the offset is assigned, otherwise when the message is durable
+     * @param sequenced notified of the offset before {@code callback} is called
      */
     public void publish(
             Publishing who,
@@ -115,7 +116,7 @@ public final class Publisher {
     }
 
     private static int slot(Address address) {
-        return address.hashCode() * 0x9E3779B9 >>> 20; // of 4 096
+        return address.hashCode() * 0x9E3779B9 >>> 20; // the top 12 bits select one of 4 096 slots
     }
 
     private void route(Publish publish, int slot, long rulesVersion) {
@@ -244,8 +245,8 @@ public final class Publisher {
         writer.by(who);
         boolean tiny = message.payload().readableBytes() <= MemoryBudget.TINY_BYTES;
         message.payload().release();
-        // A writer is found blocked only at the end of the turn. Publishers with a partition each
-        // would all get another batch in by then.
+        // A writer is only found to be blocked at the end of the loop iteration. By then,
+        // publishers with a partition each would all have added another batch.
         PartitionWriter full = writer.blocked() ? writer : tiny ? null : turn.lastOfManyBlocked();
         if (full != null) {
             who.stalled();
@@ -268,13 +269,13 @@ public final class Publisher {
         }
     }
 
-    /** Subscribers are not told that a message is retained which is not. */
+    /** Returns the message without the retain flag, because an unstored message is not retained. */
     private static Message unretained(Message it) {
         return new Message(
                 it.address(), it.payload(), it.headers(), it.qos(), false, it.expirySeconds());
     }
 
-    /** A topic is known now, or will not be: goes on with what waited for it. */
+    /** Resumes the publishes that waited for a topic whose creation has succeeded or failed. */
     void goOn(TopicRoute route) {
         Publish publish = route.waiting.poll();
         while (publish != null) {
@@ -285,7 +286,10 @@ public final class Publisher {
         }
     }
 
-    /** It may have waited long: the rules are asked again. */
+    /**
+     * Resumes a publish. The access rules are checked again, because they may have changed during
+     * the wait.
+     */
     private void goOn(Publish publish, TopicRoute route) {
         Address address = publish.message().address();
         long version = services.security().version();
@@ -299,12 +303,12 @@ public final class Publisher {
         }
     }
 
-    /** Placements may have changed. */
+    /** Clears the cached placements, which may be out of date. */
     void forget() {
         Arrays.fill(placements, null);
     }
 
-    /** Ends what it holds. */
+    /** Stops listening for topic changes. */
     public void close() {
         routes.close();
     }

@@ -7,22 +7,31 @@ import io.mortise.spi.security.Security;
 
 import org.jspecify.annotations.Nullable;
 
-/** Who publishes, as the publisher sees it. Used on its loop. */
+/** A publishing client, as seen by the {@link Publisher}. Confined to the client's event loop. */
 public interface Publishing extends Security.Client {
-    /** Whether the rules on topics are not to be asked: the protocol asked others. */
+    /**
+     * Returns true if the protocol has already authorized the publish, so topic rules are not
+     * checked.
+     */
     default boolean authorized() {
         return false;
     }
 
-    /** Its client id in UTF-8 where readers must know whose message it is, or null. */
+    /**
+     * Returns the client id in UTF-8 if readers need to know the message's publisher, otherwise
+     * null.
+     */
     byte @Nullable [] origin();
 
     /** Returns the order of the client's publishes; the same object at each call. */
     PublishSequence sequence();
 
-    /** More publishes had better wait until {@link #resumed}; calls are counted. */
+    /**
+     * Applies backpressure: the client should not publish until {@link #resumed}. Calls are
+     * counted.
+     */
     void stalled();
 
-    /** What {@link #stalled} told of is over. */
+    /** Releases the backpressure of one call to {@link #stalled}. */
     void resumed();
 }

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
 
-/** Reads the ranges of one partition that its caller names. Used on one loop. */
+/**
+ * Reads the offset ranges of one partition that its caller requests. Confined to one event loop.
+ */
 final class RangeReader implements Records.Reader {
     private final Partition partition;
     private final Clock clock;
@@ -21,7 +23,7 @@ final class RangeReader implements Records.Reader {
     private final BatchWalk.Bookmark bookmark = new BatchWalk.Bookmark();
     private final BatchWalk.Source source;
 
-    /** Came from the disk, and was not taken whole. */
+    /** Batches that were loaded from disk and not completely consumed, or null. */
     private @Nullable FetchedBatches kept;
 
     private boolean closed;

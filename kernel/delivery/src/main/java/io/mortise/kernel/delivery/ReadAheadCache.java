@@ -20,10 +20,11 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps committed batches that a reader has loaded from a disk but could not use yet. A reader that
- * merges partitions would otherwise read the disk again at each change of partition. Readers of the
- * same range share an entry, which stays until they have left it or it expires. A full cache takes
- * nothing new: evicting entries before their use would help nobody. Thread-safe.
+ * Caches committed batches that a reader has loaded from disk but could not use yet. A reader that
+ * merges partitions would otherwise read the disk again at each partition switch. Readers of the
+ * same range share an entry, which is kept until they release it or it expires. A full cache
+ * accepts no new entries, because evicting entries before their use would gain nothing.
+ * Thread-safe.
  */
 public final class ReadAheadCache {
     private static final long MAX_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32);

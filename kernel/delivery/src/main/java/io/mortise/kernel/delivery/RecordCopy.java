@@ -6,9 +6,9 @@ package io.mortise.kernel.delivery;
 import io.mortise.spi.broker.Address;
 import io.netty.buffer.ByteBuf;
 
-/** One record of a log by itself, on its way from one loop to another: see {@link RecordView}. */
+/** A standalone copy of one record, for transfer to another event loop. See {@link RecordView}. */
 public final class RecordCopy {
-    /** Key, value and headers, as they lie in the record. */
+    /** The key, value and headers in their record encoding. */
     final byte[] bytes;
 
     final long offset;
@@ -47,7 +47,7 @@ public final class RecordCopy {
         this.brokerBuilt = brokerBuilt;
     }
 
-    /** Appends the record from the key's length on. */
+    /** Writes the encoded record to {@code out}, starting with the key length. */
     public void writeFields(ByteBuf out) {
         int rest = keyLength << 1 ^ keyLength >> 31; // a zigzag varint
         for (; rest >= 0x80; rest >>>= 7) {
@@ -56,7 +56,7 @@ public final class RecordCopy {
         out.writeByte(rest).writeBytes(bytes);
     }
 
-    /** What it takes in memory, about. */
+    /** Returns the approximate heap size of this copy. */
     public int sizeBytes() {
         return 100 + bytes.length;
     }

@@ -12,16 +12,14 @@ import io.mortise.spi.broker.Partition.Visibility;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds one record again, for a session that had it in flight, whether it is still subscribed to
- * such messages or not. Used on the session's loop.
+ * Reads the record at one offset for a session that had it in flight, whether or not the session is
+ * still subscribed to its address. Confined to the session's event loop.
  */
 public final class RecordLookup implements LogCursor.Reader {
-    /** Told of the record. */
+    /** The callback for the result of a lookup. */
     @FunctionalInterface
     public interface Found {
-        /**
-         * @param record null if it is gone; borrowed
-         */
+        /** Receives the borrowed record, or null if it is no longer in the log. */
         void record(@Nullable RecordView record);
     }
 
@@ -40,7 +38,10 @@ public final class RecordLookup implements LogCursor.Reader {
         this.found = found;
     }
 
-    /** Looks the record at {@code offset} up; {@code found} is told once, perhaps at once. */
+    /**
+     * Looks up the record at {@code offset}. Calls {@code found} once, possibly before this method
+     * returns.
+     */
     public static void find(DeliveryLoop owner, Partition partition, long offset, Found found) {
         new RecordLookup(owner, partition, offset, found).goOn();
     }
@@ -61,7 +62,9 @@ public final class RecordLookup implements LogCursor.Reader {
         tell(null);
     }
 
-    /** The log may have been cut before it. */
+    /**
+     * Gives up if the offset is out of range, because the log may have been truncated before it.
+     */
     @Override
     public boolean givesUp(Refusal refusal) {
         boolean gone = refusal.reason() == Reason.OFFSET_OUT_OF_RANGE;

@@ -31,11 +31,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One record of a log as a message. Loaded from a cursor for each record; what is costly to make is
- * made when asked for and shared by the whole fan-out. Used on one loop.
+ * A reusable view of one log record as a message. It is loaded from a cursor for each record.
+ * Expensive fields are computed on demand and shared by all subscribers. Confined to one event
+ * loop.
  */
 public final class RecordView implements StoredMessage {
-    /** Property that carries a record key which is no part of the address. */
+    /** The name of the property that carries a record key that is not part of the address. */
     public static final String KEY_PROPERTY = "record-key";
 
     private static final char ORIGINAL_OFFSET = 's';
@@ -76,10 +77,10 @@ public final class RecordView implements StoredMessage {
     /**
      * Loads the cursor's current record, whose buffer is borrowed until {@link #clear}.
      *
-     * @param topic name of its topic
-     * @param catchAll whether the key is the whole address
-     * @param fromBroker whether {@code m.*} headers are believed
-     * @param now wall time in milliseconds, for expiry
+     * @param topic the name of the record's topic
+     * @param catchAll true if the key is the complete address
+     * @param fromBroker true if the broker built the batch, so that {@code m.*} headers are trusted
+     * @param now the wall-clock time in milliseconds, used for expiry
      */
     void load(RecordCursor cursor, byte[] topic, boolean catchAll, boolean fromBroker, long now) {
         clear();
@@ -103,14 +104,14 @@ public final class RecordView implements StoredMessage {
     }
 
     /**
-     * Loads a message that the broker keeps outside its topic's log, as {@link SingleMessage} wrote
-     * it.
+     * Loads a message that was encoded by {@link SingleMessage} and is kept outside its topic's
+     * log.
      */
     public void load(ByteBuf single, long now) {
         RecordCursor cursor = new RecordCursor();
         cursor.reset(single, single.readerIndex());
         if (!cursor.next()) {
-            throw new IllegalArgumentException("no message");
+            throw new IllegalArgumentException("the single-message batch contains no record");
         }
         load(cursor, SingleMessage.NO_TOPIC, true, true, now);
         offset = -1;
@@ -118,9 +119,9 @@ public final class RecordView implements StoredMessage {
     }
 
     /**
-     * Loads a record that came from another loop.
+     * Loads a record that was copied on another event loop.
      *
-     * @param now wall time in milliseconds, for expiry
+     * @param now the wall-clock time in milliseconds, used for expiry
      */
     public void load(RecordCopy copy, long now) {
         clear();
@@ -144,7 +145,7 @@ public final class RecordView implements StoredMessage {
         loadOwnHeaders();
     }
 
-    /** The record by itself, to be shown on another loop. */
+    /** Returns a standalone copy of the record for use on another event loop. */
     public RecordCopy copy() {
         return new RecordCopy(
                 ByteBufUtil.getBytes(buffer, keyIndex, headersEnd - keyIndex),
@@ -161,8 +162,8 @@ public final class RecordView implements StoredMessage {
     }
 
     /**
-     * The record as a batch of its own, for a topic where {@linkplain TopicNames#keyIsAddress keys
-     * are addresses}; the caller releases it.
+     * Encodes the record as a single-record batch for a topic whose {@linkplain
+     * TopicNames#keyIsAddress keys are addresses}. The caller must release the buffer.
      */
     public ByteBuf alone() {
         ByteBuf all = Unpooled.buffer().writeBytes(buffer, headersIndex, headersEnd - headersIndex);
@@ -209,7 +210,7 @@ public final class RecordView implements StoredMessage {
         }
     }
 
-    /** Lets go of the record and of what was attached. */
+    /** Drops the reference to the record and releases the attachments. */
     public void clear() {
         address = null;
         payload = null;
@@ -228,7 +229,10 @@ public final class RecordView implements StoredMessage {
         }
     }
 
-    /** The message with what differs from one subscriber to the next; valid until the next call. */
+    /**
+     * Returns the message with one subscriber's delivery attributes. The result is valid until the
+     * next call.
+     */
     public Delivery present(
             int qos, boolean retainFlag, boolean again, int id, int[] subscriptions) {
         SessionDelivery shown = delivery;
@@ -240,7 +244,7 @@ public final class RecordView implements StoredMessage {
         return shown;
     }
 
-    /** The same for who is no session: at the quality that it was published with. */
+    /** Returns the message for a subscriber that is not a session, at the QoS of the publish. */
     public Delivery present(boolean again) {
         return present(own.qos, false, again, 0, NO_IDENTIFIERS);
     }
@@ -251,8 +255,9 @@ public final class RecordView implements StoredMessage {
     }
 
     /**
-     * Where in the log it became visible: at its own offset, or at its transaction's commit marker.
-     * Known of what a {@link Feed} or a {@link CatchUpReader} shows.
+     * Returns the offset at which the record became visible: its own offset, or that of its
+     * transaction's commit marker. Only valid for records from a {@link Feed} or a {@link
+     * CatchUpReader}.
      */
     public long visibleAt() {
         return visibleAt;
@@ -265,8 +270,8 @@ public final class RecordView implements StoredMessage {
 
     /**
      * Returns the key by which stored records of different partitions are merged: the stamp, or
-     * else the time of the batch. A time in the future sorts first, or it would block its
-     * partition.
+     * else the batch timestamp. A timestamp in the future sorts first, because it would otherwise
+     * block its partition.
      */
     public long mergeKey() {
         if (orderStamp != OrderStamp.NONE) {
@@ -280,22 +285,22 @@ public final class RecordView implements StoredMessage {
         visibleAt = marker;
     }
 
-    /** The position of a reader that is to get it next. */
+    /** Returns the position immediately before this record. */
     public LogPosition position() {
         return LogPosition.before(offset, visibleAt);
     }
 
-    /** Quality of service that it was published at. */
+    /** Returns the QoS of the publish. */
     public int publishedQos() {
         return own.qos;
     }
 
-    /** The retain flag as published. */
+    /** Returns the retain flag of the publish. */
     public boolean publishedRetained() {
         return own.retained;
     }
 
-    /** Lifetime as published; -1 for ever. */
+    /** Returns the lifetime as published, or -1 if the message never expires. */
     long publishedExpirySeconds() {
         return own.lifetimeMillis < 0 ? -1 : inSeconds(own.lifetimeMillis);
     }
@@ -304,7 +309,10 @@ public final class RecordView implements StoredMessage {
         return Math.ceilDiv(millis, MILLIS_PER_SECOND);
     }
 
-    /** The headers as a protocol's mapping wrote them, to publish the message again. */
+    /**
+     * Returns the headers including the UTF-8 payload marker, as needed to publish the message
+     * again.
+     */
     List<Header> headersWithUtf8Mark() {
         if (!own.utf8) {
             return headers();
@@ -314,17 +322,17 @@ public final class RecordView implements StoredMessage {
         return marked;
     }
 
-    /** The address, as bytes. */
+    /** Returns the address as bytes. */
     AddressBuffer addressBytes() {
         return addressBuffer;
     }
 
-    /** Sets the address, where a cache has it already. */
+    /** Sets the address to a cached instance, which avoids an allocation. */
     void knownAddress(Address known) {
         address = known;
     }
 
-    /** Whether the session with this client id published it, as far as the record says. */
+    /** Returns true if the record names this client id as its publisher. */
     public boolean publishedBy(byte[] clientId) {
         if (own.originLength != clientId.length) {
             return false;
@@ -352,43 +360,52 @@ public final class RecordView implements StoredMessage {
         return false;
     }
 
-    /** Whether its lifetime is over. */
+    /** Returns true if the message has expired. */
     public boolean expired() {
         return own.lifetimeMillis >= 0 && nowMillis >= expiresAtMillis();
     }
 
-    /** When its own lifetime is over, in milliseconds since 1970; {@link Long#MAX_VALUE}: never. */
+    /**
+     * Returns the message's own expiry time in milliseconds since the epoch, or {@link
+     * Long#MAX_VALUE} if it never expires.
+     */
     public long expiresAtMillis() {
         long at = startMillis() + own.lifetimeMillis;
         return own.lifetimeMillis < 0 || at < 0 ? Long.MAX_VALUE : at;
     }
 
-    /** When its time in queues begins: as it was published, or as it is due. */
+    /**
+     * Returns the time from which the message's age is measured: the later of its timestamp and its
+     * due time.
+     */
     public long startMillis() {
         return Math.max(timestampMillis, own.dueMillis);
     }
 
-    /** Queues do not deliver it before, in milliseconds since 1970; 0: at once. */
+    /**
+     * Returns the time before which queues do not deliver the message, in milliseconds since the
+     * epoch, or 0 if it is due immediately.
+     */
     public long dueMillis() {
         return own.dueMillis;
     }
 
-    /** Its priority in queues, 0 to 255. */
+    /** Returns the message's priority in queues, from 0 to 255. */
     public int priority() {
         return own.priority;
     }
 
-    /** The record's key; empty if it has none. */
+    /** Returns the record key, or an empty buffer if there is none. */
     public ByteBuffer key() {
         return ByteBuffer.wrap(bytes(keyIndex, keyLength));
     }
 
-    /** The same as an array; null if it has none. */
+    /** Returns the record key, or null if there is none. */
     byte @Nullable [] keyOrNull() {
         return keyLength < 0 ? null : bytes(keyIndex, keyLength);
     }
 
-    /** Size of the payload. */
+    /** Returns the size of the payload in bytes. */
     public int payloadBytes() {
         return Math.max(0, valueLength);
     }
@@ -449,7 +466,7 @@ public final class RecordView implements StoredMessage {
         return false;
     }
 
-    /** All of it, for a reader without a loop. */
+    /** Returns a complete copy of the message for use outside an event loop. */
     BrowsedMessage browsed(int partition) {
         return new BrowsedMessage(
                 partition,

@@ -7,19 +7,21 @@ import io.mortise.spi.Registration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the retained messages of one {@link Publisher} that are on the heap because their copies
- * are not durable yet. Used on its loop.
+ * Limits the heap used by one {@link Publisher}'s retained messages whose copies are not durable
+ * yet. Confined to the publisher's event loop.
  */
 final class RetainedBacklog {
     private static final long MAX_BYTES = 2 << 20;
     private static final int MESSAGE_OVERHEAD_BYTES = 512;
 
-    /** A pending message is on the heap in the index, and in the event of its copy. */
+    /**
+     * A pending message is on the heap twice: in the index and in the event that stores its copy.
+     */
     private static final int HEAP_COPIES = 2;
 
     private static final int MIN_CHARGED_BYTES = 16 * 1024;
 
-    /** A charge expires, because nothing completes a message whose loop has stopped. */
+    /** The lifetime of a memory charge. A message whose event loop has stopped never completes. */
     private static final long CHARGE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final DeliveryServices services;

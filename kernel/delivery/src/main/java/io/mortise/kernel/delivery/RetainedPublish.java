@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A publish with the retain flag: it is done once both the topic's log and the retained message's
- * own copy have it. A copy that is refused is tried again: the message itself is in the log.
+ * Tracks a publish with the retain flag. It completes when both the topic's log and the retained
+ * store have the message. A refused copy is retried, because the message is already in the log.
  */
 final class RetainedPublish implements PublishCallback, SequencedListener {
     private static final long RETRY_NANOS = 50_000_000L;
@@ -36,7 +36,10 @@ final class RetainedPublish implements PublishCallback, SequencedListener {
     private boolean copied;
     private @Nullable Refusal refusal;
 
-    /** Takes the message's payload, and closes {@code pending} when the publish is done. */
+    /**
+     * Takes ownership of the message's payload, and closes {@code pending} when the publish
+     * completes.
+     */
     RetainedPublish(
             LoopTurn turn,
             RetainedSink sink,
@@ -90,7 +93,7 @@ final class RetainedPublish implements PublishCallback, SequencedListener {
 
     private void copyAgain() {
         if (!turn.execute(this::copyOrEnd)) {
-            message.payload().release(); // the loop is gone
+            message.payload().release(); // the event loop has terminated
         }
     }
 
@@ -108,7 +111,7 @@ final class RetainedPublish implements PublishCallback, SequencedListener {
     public void completed(@Nullable Refusal why) {
         refusal = refusal == null ? why : refusal;
         appended = true;
-        copied |= copy == null; // without a place there is no copy to wait for
+        copied |= copy == null; // a refused append has no copy to wait for
         finish();
     }
 

@@ -14,30 +14,32 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.locks.Lock;
 
-/** Keeps retained messages, with copies of its own. */
+/** Stores its own copies of retained messages. */
 public interface RetainedSink {
     /**
-     * Held from before a retained message is appended until it is {@link #placed}. So who is not
-     * among a topic's live subscribers when it is appended finds it here.
+     * Returns the lock that is held from before a retained message is appended until {@link
+     * #placed} returns. This ensures that a subscriber that misses the live message finds the
+     * retained one.
      */
     Lock placing();
 
     /**
-     * Returns a refusal if the address is new and there is no memory for it, else null. An empty
-     * message needs memory too, because it is remembered for a while.
+     * Returns a refusal if the address is new and there is no memory for it, otherwise null. An
+     * empty message also needs memory, because the deletion is remembered for a while.
      */
     default @Nullable Refusal admit(TenantId tenant, Address address) {
         return null;
     }
 
     /**
-     * Makes a message its address's retained one, or with an empty payload forgets that.
+     * Sets the retained message of an address, or deletes it if the payload is empty. Of two
+     * messages for one address, the one with the higher offset wins.
      *
-     * @param message borrowed
-     * @param partition of {@code topic}, where it went, at {@code offset}: of two messages of one
-     *     address the later offset wins
-     * @param epoch that the offset was given under: a later one's offsets are all later
-     * @return its copy, which is not durable yet
+     * @param message the borrowed message
+     * @param partition the partition of {@code topic} to which the message was appended at {@code
+     *     offset}
+     * @param epoch the leader epoch of the append; all offsets of a later epoch count as later
+     * @return the copy of the message, which is not durable yet
      */
     Copy placed(
             Message message,
@@ -47,13 +49,13 @@ public interface RetainedSink {
             long offset,
             long timestampMillis);
 
-    /** What is to be kept of a message. */
+    /** The copy of a retained message that is to be stored. */
     interface Copy {
         /**
-         * Makes it durable.
+         * Makes the copy durable.
          *
-         * @param turn of the loop that appended the message
-         * @param callback told once, on the loop; null: nobody wants to know
+         * @param turn belongs to the event loop that appended the message
+         * @param callback called once on that event loop; may be null
          */
         void keep(LoopTurn turn, @Nullable PublishCallback callback);
     }

@@ -9,26 +9,33 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.locks.Lock;
 
-/** Told where a record went, on the loop that appended it, before it is durable. */
+/**
+ * Notified of a record's offset before the record is durable, on the event loop that appended it.
+ */
 @FunctionalInterface
 public interface SequencedListener {
     void sequenced(Topic topic, int partition, long offset);
 
     /**
-     * What is locked from before the append until {@link #placed} has returned; null: nothing. An
-     * append that takes its time is locked for {@link #placed} alone.
+     * Returns the lock to hold from before the append until {@link #placed} returns, or null for
+     * none. If the append completes asynchronously, the lock is acquired again for {@link #placed}
+     * alone.
      */
     default @Nullable Lock placing() {
         return null;
     }
 
-    /** Told of the place under that lock, before {@link #sequenced}. */
+    /**
+     * Called with the record's offset under the lock from {@link #placing}, before {@link
+     * #sequenced}.
+     */
     default void placed(Topic topic, int partition, int leaderEpoch, long offset) {}
 
     /**
-     * An exactly-once publish may now get its place; told before that.
+     * Called immediately before an exactly-once publish is appended.
      *
-     * @param generation of the mark that covers it, see {@link ExactlyOnceGate}
+     * @param generation the generation of the mark that covers the publish; see {@link
+     *     ExactlyOnceGate}
      */
     default void entered(Topic topic, int partition, long generation) {}
 }

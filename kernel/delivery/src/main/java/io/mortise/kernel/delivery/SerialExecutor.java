@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Runs tasks one after the other on another executor: a loop without a thread of its own. */
+/** Runs tasks one at a time on another executor, like an event loop without its own thread. */
 public final class SerialExecutor implements Executor {
     private final Executor target;
     private final ReentrantLock lock = new ReentrantLock();
@@ -43,7 +43,7 @@ public final class SerialExecutor implements Executor {
             try {
                 task.run();
             } catch (RuntimeException | Error failed) {
-                target.execute(this::run); // the rest goes on
+                target.execute(this::run); // continue with the remaining tasks
                 throw failed;
             }
             task = next();

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * A record as one subscriber after the other gets it: what the record says, and the state of this
- * delivery. Used on the record's loop.
+ * A record combined with the attributes of one delivery. An instance is reused for successive
+ * subscribers. Confined to the record's event loop.
  */
 final class SessionDelivery implements Delivery {
     private static final int[] NO_IDENTIFIERS = {};
@@ -64,7 +64,7 @@ final class SessionDelivery implements Delivery {
         return identifiers;
     }
 
-    // The message.
+    // The remaining methods delegate to the record.
 
     @Override
     public long offset() {

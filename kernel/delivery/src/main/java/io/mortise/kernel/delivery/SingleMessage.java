@@ -9,8 +9,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 /**
- * A message that is kept outside its topic's log (a will, a retained message, one that is never
- * stored): a batch of one record whose key is the whole address.
+ * Encodes a message that is kept outside its topic's log, such as a will, a retained message or an
+ * unstored message. The encoding is a single-record batch whose key is the complete address.
  */
 public final class SingleMessage {
     static final byte[] NO_TOPIC = {'m', 'q', 't', 't'};
@@ -18,9 +18,9 @@ public final class SingleMessage {
     private SingleMessage() {}
 
     /**
-     * Encodes a message on the heap, to be read by {@link RecordView#load(ByteBuf, long)}.
+     * Encodes a message into a heap buffer that {@link RecordView#load(ByteBuf, long)} can read.
      *
-     * @param message borrowed
+     * @param message the borrowed message
      */
     public static ByteBuf encode(Message message, long timestampMillis) {
         MessageHeaders headers = new MessageHeaders();
@@ -41,7 +41,7 @@ public final class SingleMessage {
         return out;
     }
 
-    /** Decodes what {@link #encode} wrote; the payload is a copy that the caller owns. */
+    /** Decodes the output of {@link #encode}. The payload is a copy that the caller owns. */
     public static Message decode(ByteBuf single, long nowMillis) {
         RecordView view = new RecordView();
         view.load(single, nowMillis);

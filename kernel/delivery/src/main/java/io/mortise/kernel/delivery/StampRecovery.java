@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
- * Keeps stamps rising across a restart in which the wall clock went back. If any log has a
- * timestamp in the future, the clock is advanced beyond the last batch of every log.
+ * Keeps stamps increasing across a restart during which the wall clock was set back. If any log has
+ * a timestamp in the future, the clock is advanced beyond the last batch of every log.
  */
 public final class StampRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(StampRecovery.class);
@@ -29,9 +29,8 @@ public final class StampRecovery {
     private StampRecovery() {}
 
     /**
-     * Waits until each log has been opened or has failed to open, and then recovers the clock.
-     * Readers that started earlier would take a log that is not open yet for one that is out of
-     * service.
+     * Waits until each log has opened or failed to open, and then recovers the clock. Readers that
+     * started earlier would treat a log that is still opening as unavailable.
      */
     public static CompletionStage<Void> run(
             DeliveryServices services, Collection<? extends Topic> topics) {

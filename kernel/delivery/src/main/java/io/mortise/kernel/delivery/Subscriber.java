@@ -4,18 +4,20 @@
 package io.mortise.kernel.delivery;
 
 /**
- * Who reads what filters on addresses match, as the feeds see it: a queue, or a session, which is a
- * {@link ClientSubscriber}. Every call is made on its loop.
+ * A consumer of the messages that its address filters match: a queue, or a session ({@link
+ * ClientSubscriber}). All methods are called on the subscriber's event loop.
  */
 public interface Subscriber {
-    /** Whether it is offered messages whose lifetime is over, too. */
+    /**
+     * Returns true if the subscriber handles expiry itself and is also offered expired messages.
+     */
     default boolean judgesLifetimes() {
         return false;
     }
 
     /**
-     * Whether it reads only what is visible, because it must find its place again; otherwise QoS 0
-     * messages reach it as soon as they are sequenced.
+     * Returns true if the subscriber must be able to resume from a position, and so reads only
+     * visible records. Otherwise it receives QoS 0 messages as soon as they are sequenced.
      */
     boolean keepsPosition();
 
@@ -25,25 +27,25 @@ public interface Subscriber {
     /**
      * Offers a live message.
      *
-     * @param record borrowed during the call
-     * @param early whether the record may not yet be visible
+     * @param record the record, borrowed for the duration of the call
+     * @param early true if the record may not be visible yet
      */
     void offer(Feed feed, RecordView record, Target target, boolean early);
 
-    /** Offers a message that is in no log, at QoS 0. */
+    /** Offers a message that is not stored in a log, at QoS 0. */
     default void offerUnstored(RecordView record, Target target) {
-        // who reads from a place in a log has no use for it
+        // Subscribers that read from a log position ignore unstored messages.
     }
 
     /**
-     * A partition is read only now that its subscription may hold for; told to those who keep a
-     * position.
+     * Called when a feed opens late, for a partition that existing subscriptions may match. Only
+     * subscribers that keep a position are notified.
      */
     void opened(Feed feed);
 
     /**
-     * The feed passed over so many offsets that nobody can read any more; told to those who keep a
-     * position, whether their subscriptions may hold for them or not.
+     * Called with the number of unreadable offsets that a feed skipped. All subscribers that keep a
+     * position are notified, whether or not their subscriptions match the feed.
      */
     default void lost(Feed feed, long offsets) {}
 

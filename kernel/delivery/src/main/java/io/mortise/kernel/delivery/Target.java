@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Who gets a message, and what one session's matching subscriptions make of it together: it is
- * delivered once, at the highest quality granted, with all their identifiers (MQTT 5.0, 3.3.4).
+ * A recipient of a message, with the combined options of its matching subscriptions. The message is
+ * delivered once, at the highest granted QoS and with all subscription identifiers (MQTT 5.0,
+ * 3.3.4).
  */
 public final class Target {
     private static final int[] NONE = {};
@@ -50,7 +51,7 @@ public final class Target {
                 found.isEmpty() ? NONE : found.stream().mapToInt(Integer::intValue).toArray();
     }
 
-    /** Joins the subscriptions of one session; there are none where it is no session. */
+    /** Combines the subscriptions of one subscriber. The list is empty if it is not a session. */
     public static Target of(Subscriber subscriber, List<Subscription> matching) {
         List<Subscription> local = matching.stream().filter(s -> !s.noLocal()).toList();
         Target own =
@@ -66,32 +67,38 @@ public final class Target {
         return passing.isEmpty() ? null : of(subscriber, passing);
     }
 
-    /** Whose subscriptions they are. */
+    /** Returns the subscriber that owns the subscriptions. */
     public Subscriber subscriber() {
         return subscriber;
     }
 
-    /** Highest quality of service granted. */
+    /** Returns the highest granted QoS. */
     public int maximumQos() {
         return maximumQos;
     }
 
-    /** Whether the retain flag is kept as published. */
+    /** Returns true if the retain flag is delivered as published. */
     public boolean retainAsPublished() {
         return retainAsPublished;
     }
 
-    /** Identifiers of those that have one; not to be changed. */
+    /** Returns the subscription identifiers. The caller must not modify the array. */
     public int[] identifiers() {
         return identifiers;
     }
 
-    /** Whether the rules let the subscriber read the address, as of the last look. */
+    /**
+     * Returns true if the access rules allowed the subscriber to read the address at the last
+     * check.
+     */
     public boolean allowed() {
         return allowed;
     }
 
-    /** What holds for this message: none if it is the session's own and unwanted. */
+    /**
+     * Returns the target that applies to a message, or null if the session published the message
+     * itself and all its matching subscriptions have No Local set.
+     */
     public @Nullable Target forMessage(RecordView record) {
         boolean own =
                 !local

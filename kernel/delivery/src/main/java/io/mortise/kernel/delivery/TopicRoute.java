@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 
-/** Where addresses with one first level go. Used on one loop. */
+/** The destination of all addresses with the same first level. Confined to one event loop. */
 final class TopicRoute {
-    /** How far it is known. */
+    /** The resolution state of a route. */
     enum State {
         READY,
         CREATING,

@@ -23,8 +23,9 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 
 /**
- * First level to topic, for one tenant on one loop: what names no topic goes to the catch-all, and
- * what names an absent one has it created. Used on that loop.
+ * Maps the first level of an address to a topic, for one tenant on one event loop. A level that is
+ * not a valid topic name maps to the catch-all topic, and a missing topic is created. Confined to
+ * that event loop.
  */
 final class TopicRoutes implements Topics.TopicListener {
     private static final int MAX_ROUTES = 16 * 1024;
@@ -46,7 +47,10 @@ final class TopicRoutes implements Topics.TopicListener {
         this.publisher = publisher;
     }
 
-    /** The route of a first level; {@code who} needs the right to create if it is absent. */
+    /**
+     * Returns the route of a first level. If the topic does not exist, {@code who} needs permission
+     * to create it.
+     */
     TopicRoute find(String firstLevel, Publishing who) {
         if (changes == null) {
             changes = services.topics().onChange(turn.loop(), this);
@@ -95,7 +99,10 @@ final class TopicRoutes implements Topics.TopicListener {
         }
     }
 
-    /** A topic that another loop is creating can be found before its logs accept appends. */
+    /**
+     * Completes a route once the topic is open. A topic that another event loop is creating can be
+     * found before its logs accept appends.
+     */
     private void whenOpen(TopicRoute route, Topic topic, boolean catchAll, Publishing who) {
         if (topic.opened().toCompletableFuture().isDone()) {
             ready(route, topic, catchAll);
@@ -151,15 +158,15 @@ final class TopicRoutes implements Topics.TopicListener {
             }
         }
         if (route.state == TopicRoute.State.REFUSED) {
-            routes.remove(route.firstLevel, route); // the next publish tries again
+            routes.remove(route.firstLevel, route); // the next publish retries
         }
         if (route.state == TopicRoute.State.CREATING) {
-            return; // now the catch-all is being created
+            return; // the catch-all topic is now being created
         }
         publisher.goOn(route);
     }
 
-    /** Why a stage has failed. */
+    /** Converts the failure of a stage to a refusal. */
     static Refusal refusal(@Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
@@ -178,7 +185,7 @@ final class TopicRoutes implements Topics.TopicListener {
         }
         TopicRoute byName = topic.tenant().equals(tenant) ? routes.get(topic.name()) : null;
         if (byName != null && byName.catchAll && !topic.name().equals(TopicNames.CATCH_ALL)) {
-            forget(topic); // it went to the catch-all while there was no such topic
+            forget(topic); // the name was routed to the catch-all topic before this topic existed
         }
     }
 

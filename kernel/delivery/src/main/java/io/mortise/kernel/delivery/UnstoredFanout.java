@@ -5,11 +5,14 @@ package io.mortise.kernel.delivery;
 
 import io.netty.buffer.ByteBuf;
 
-/** Hands messages that are never stored to every loop of their tenant. Any thread. */
+/** Passes messages that are never stored to every event loop of their tenant. Thread-safe. */
 @FunctionalInterface
 public interface UnstoredFanout {
     /**
-     * @param single as {@link SingleMessage} encodes, on the heap, shared, not changed again
+     * Delivers a message to the live subscribers.
+     *
+     * @param single a message encoded by {@link SingleMessage}; a shared heap buffer that must not
+     *     be modified
      */
     void deliver(ByteBuf single);
 }

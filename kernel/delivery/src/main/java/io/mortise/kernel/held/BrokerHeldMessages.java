@@ -37,8 +37,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The broker's held messages: checks calls and carries them to one lane, where they wait while the
- * log is being read. The log is made when the first message is held. Any thread; nothing blocks.
+ * The broker's implementation of {@link HeldMessages}. Validates calls and runs them on one serial
+ * executor, where they wait while the log is being replayed. The log is created when the first
+ * message is held. Thread-safe and non-blocking.
  */
 public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerHeldMessages.class);
@@ -53,16 +54,19 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     private final Registration deletions;
     private final AtomicLong unwrittenBytes = new AtomicLong();
 
-    /** On the lane, as all below. */
+    /**
+     * Calls that wait for the log to open. This and the following fields are confined to the serial
+     * executor.
+     */
     private final ArrayDeque<Call<?>> waiting = new ArrayDeque<>();
 
-    /** Also read for the metric. */
+    /** Volatile because the metric reads it from another thread. */
     private volatile @Nullable Holding holding;
 
     private boolean opening;
     private boolean warned;
 
-    /** Why no call is served any more. */
+    /** The refusal for all further calls, or null while calls are served. */
     private @Nullable Refusal over;
 
     /** The messages of one call. */
@@ -99,9 +103,9 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     }
 
     /**
-     * Goes on with what an earlier run has left.
+     * Creates the service, and resumes the held messages of an earlier run.
      *
-     * @param producerIds one that nobody else has, at each call
+     * @param producerIds supplies a new, unique producer id on each call
      */
     public BrokerHeldMessages(
             DeliveryServices services,
@@ -122,7 +126,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         }
     }
 
-    /** Returns the view of the administration. */
+    /** Returns the view of held messages for the admin API. */
     public HeldDirectory directory() {
         return new HeldDirectory(this, services.topics());
     }
@@ -249,10 +253,14 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         if (bytes > MAX_BYTES_AT_ONCE) {
             return new Refusal(
                     Reason.TOO_LARGE,
-                    bytes + " bytes of delayed messages at once; at most " + MAX_BYTES_AT_ONCE);
+                    bytes
+                            + " bytes of delayed messages in one request exceed the maximum of "
+                            + MAX_BYTES_AT_ONCE);
         }
         return unwrittenBytes.get() > MAX_UNWRITTEN_BYTES
-                ? new Refusal(Reason.BUSY, "too many delayed messages wait to be written")
+                ? new Refusal(
+                        Reason.BUSY,
+                        "too many delayed messages are waiting to be written; retry later")
                 : null;
     }
 
@@ -261,7 +269,8 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     }
 
     private static Refusal tooLate() {
-        return new Refusal(Reason.INVALID_REQUEST, "a message is due within 366 days at most");
+        return new Refusal(
+                Reason.INVALID_REQUEST, "a message cannot be delayed by more than 366 days");
     }
 
     @Override
@@ -301,7 +310,10 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
                 });
     }
 
-    /** A question makes no log. */
+    /**
+     * Runs {@code work} if the log exists, and otherwise returns {@code otherwise} without creating
+     * the log.
+     */
     <T extends @Nullable Object> CompletionStage<T> ifAny(
             T otherwise, Function<Holding, CompletionStage<T>> work) {
         return any() ? call(work) : completedFuture(otherwise);
@@ -353,7 +365,10 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     private void notOpened(Throwable cause) {
         if (!warned) {
             warned = true;
-            LOG.warn("Delayed messages wait: {}", cause.getMessage());
+            LOG.warn(
+                    "Cannot open the log of held messages; delayed messages are neither accepted"
+                            + " nor delivered until it opens: {}",
+                    cause.getMessage());
         }
         if (cause instanceof RefusedException it && it.refusal().reason() == Reason.UNSUPPORTED) {
             over = it.refusal();
@@ -370,7 +385,9 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         }
     }
 
-    /** Only the log knows what became of its last records. */
+    /**
+     * Replays the log after a write failure, because only the log shows which records were stored.
+     */
     private void readAgain() {
         stopHolding();
         if (over == null) {
@@ -392,7 +409,9 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
                 : failed;
     }
 
-    /** Nothing more is held or appended; what is under way is found again at the next start. */
+    /**
+     * Stops holding and appending messages. Appends in progress are recovered at the next start.
+     */
     @Override
     public void close() {
         deletions.close();
@@ -407,7 +426,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     private final class Deletions implements Topics.TopicListener {
         @Override
         public void changed(Topic topic) {
-            // partitions are only added
+            // Nothing to do, because partitions are never removed from a topic.
         }
 
         @Override

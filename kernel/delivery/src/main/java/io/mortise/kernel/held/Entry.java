@@ -6,12 +6,13 @@ import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.spi.broker.HeldMessage;
 
 /**
- * What the index knows about one held message at the moment of a look-up.
+ * A snapshot of the index entry of one held message.
  *
- * @param id also the offset of its record in the log of held messages
- * @param bits the value in the {@link IdTable} of its partition. From the top: the sign, leaving 1,
- *     due time 43, owner 10, size 7, broker-built 1, decided 1. Messages are therefore ranked by
- *     due time, followed by the undecided ones and then by those that are leaving.
+ * @param id the message id, which is also the offset of its record in the log of held messages
+ * @param bits the value in the {@link IdTable} of its partition. From the highest bit, with widths:
+ *     sign (1), leaving (1), due time (43), owner (10), size (7), broker-built (1), decided (1).
+ *     Messages are therefore ranked by due time, followed by undecided messages and then by those
+ *     being appended (leaving).
  */
 record Entry(long id, PartitionKey partition, long bits) {
     static final int RANK_SHIFT = 19;
@@ -41,14 +42,14 @@ record Entry(long id, PartitionKey partition, long bits) {
                 : Math.clamp(dueMillis, 0, UNDECIDED_RANK - 1);
     }
 
-    /** Encodes a size as an exponent and the two bits behind the leading one. */
+    /** Encodes a size as an exponent and the two bits after the leading one bit. */
     private static int sizeCode(int bytes) {
         int size = Math.max(bytes, 4);
         int exponent = Integer.SIZE - 3 - Integer.numberOfLeadingZeros(size);
         return (exponent << 2) | ((size >>> exponent) & 3);
     }
 
-    /** Returns the size of its record, rounded up by at most a quarter. */
+    /** Returns the size of the message's record, rounded up by at most a quarter. */
     long bytes() {
         int code = (int) (bits >>> SIZE_SHIFT) & SIZE_MASK;
         return (5L + (code & 3)) << (code >>> 2);
@@ -71,17 +72,20 @@ record Entry(long id, PartitionKey partition, long bits) {
         return dueMillis() == HeldMessage.UNDECIDED;
     }
 
-    /** Returns true if the log has a decision record for it. */
+    /** Returns true if the log has a decision record for the message. */
     boolean decided() {
         return (bits & DECIDED) != 0;
     }
 
-    /** Returns true if it is being appended to its partition, and can no longer be cancelled. */
+    /**
+     * Returns true if the message is being appended to its partition and can no longer be
+     * cancelled.
+     */
     boolean leaving() {
         return (bits & LEAVING) != 0;
     }
 
-    /** Returns true if it has a due time and is not leaving. */
+    /** Returns true if the message has a due time and is not being appended yet. */
     boolean delayed() {
         return bits >>> RANK_SHIFT < UNDECIDED_RANK;
     }

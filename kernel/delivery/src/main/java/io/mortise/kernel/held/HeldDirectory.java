@@ -19,18 +19,18 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Shows and cancels delayed messages for the administration, whoever their owner is. Messages that
- * wait for the outcome of a transaction are counted, but neither listed nor cancelled.
+ * Lists and cancels delayed messages of any owner for the admin API. Messages that wait for the
+ * outcome of a transaction are counted, but neither listed nor cancelled.
  *
- * <p>May be called on any thread, and never blocks. Stages complete on a kernel thread that must
- * not be blocked, or fail with a {@link io.mortise.spi.RefusedException}. After a start they wait
- * until the log of held messages has been read. The caller checks permissions.
+ * <p>Thread-safe and non-blocking. Stages complete on a kernel thread that must not be blocked, or
+ * fail with a {@link io.mortise.spi.RefusedException}. After a start they wait until the log of
+ * held messages has been replayed. The caller checks permissions.
  */
 public final class HeldDirectory {
-    /** The largest number of messages on a page. */
+    /** The maximum number of messages on a page. */
     public static final int MAX_PAGE_MESSAGES = 1_000;
 
-    /** Stands for the next due time of a topic without delayed messages. */
+    /** The next due time of a topic that has no delayed messages. */
     public static final long NOT_DUE = -1;
 
     private static final long MAX_PAGE_BYTES = 8 << 20;
@@ -47,20 +47,21 @@ public final class HeldDirectory {
      */
     public record Summary(Topic topic, long delayed, long undecided, long nextDueMillis) {}
 
-    /** A place in the list of a topic's delayed messages. */
+    /** A position in the list of a topic's delayed messages. */
     public record Position(long dueMillis, long id) {}
 
     /**
      * A delayed message.
      *
-     * @param content null unless it was requested, or if the message has just left or is damaged
+     * @param content the content, or null if it was not requested, or if the message is damaged or
+     *     no longer held
      */
     public record Delayed(long id, int partition, long dueMillis, @Nullable Held content) {}
 
     /**
-     * A part of a topic's delayed messages.
+     * One page of a topic's delayed messages.
      *
-     * @param next where the next page begins, or null if this is the last one
+     * @param next the position at which the next page begins, or null if this is the last page
      */
     public record Page(List<Delayed> messages, @Nullable Position next) {}
 
@@ -160,18 +161,18 @@ public final class HeldDirectory {
     /**
      * Cancels one delayed message.
      *
-     * @return true when that is durable; false if the topic has no such message, or if it is
-     *     already being appended
+     * @return true once the cancellation is durable; false if the topic has no such message, or if
+     *     it is already being appended
      */
     public CompletionStage<Boolean> cancel(Topic topic, long id) {
         return held.ifAny(false, holding -> holding.cancel(delayed(holding, topic, id)));
     }
 
     /**
-     * Cancels the delayed messages that a topic has now. Messages that become due before their turn
-     * are still appended. After a failure, a part of the messages may have been cancelled.
+     * Cancels the delayed messages that a topic has now. Messages that become due before they are
+     * reached are still appended. After a failure, some of the messages may have been cancelled.
      *
-     * @return the number of cancelled messages, when that is durable
+     * @return the number of cancelled messages, once the cancellation is durable
      */
     public CompletionStage<Long> cancelAll(Topic topic) {
         return held.ifAny(0L, holding -> Purge.run(holding, topic.id(), Entry::delayed));

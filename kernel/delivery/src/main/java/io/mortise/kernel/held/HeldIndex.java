@@ -19,12 +19,12 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The ids and due times of all held messages, without an object for each message.
+ * The ids and due times of all held messages, stored without an object for each message.
  *
- * <p>Each partition has an {@link IdTable} of its messages. One more table leads from an id to its
- * topic. It has an entry for each run of messages that were held for the same topic one after the
- * other. A message therefore costs 12 bytes, or 24 if its neighbours belong to other topics. Not
- * thread-safe, except for {@link #size}.
+ * <p>Each partition has an {@link IdTable} of its messages. Another table maps an id to its topic,
+ * with one entry for each run of consecutive messages for the same topic. A message therefore costs
+ * 12 bytes, or 24 if its neighbours belong to other topics. Not thread-safe, except for {@link
+ * #size}.
  */
 final class HeldIndex {
     private static final Comparator<Entry> BY_DUE_TIME =
@@ -38,12 +38,14 @@ final class HeldIndex {
     private final Count heapBytes = new Count();
     private final Count messages = new Count();
 
-    /** By the first id of a run: its topic's number in the upper half, and its length. */
+    /**
+     * Maps the first id of a run to its topic number (upper 32 bits) and length (lower 32 bits).
+     */
     private final IdTable runs = new IdTable(Long.SIZE - 2, heapBytes::add);
 
     private int nextNumber;
 
-    /** Has one writer; the metric reads it from another thread. */
+    /** A counter with a single writer. The metric reads it from another thread. */
     private static final class Count {
         private long value;
 
@@ -66,7 +68,9 @@ final class HeldIndex {
         long messages;
         long undecided;
 
-        /** Where the last id was found. Look-ups mostly come in series for one partition. */
+        /**
+         * The partition of the last lookup. Consecutive lookups are usually for the same partition.
+         */
         @Nullable PartitionEntries recent;
 
         TopicEntries(int number, Count tenant) {
@@ -85,7 +89,9 @@ final class HeldIndex {
     }
 
     /**
-     * @param tenantOfTopic returns null for a topic that was deleted
+     * Creates an empty index.
+     *
+     * @param tenantOfTopic returns a topic's tenant, or null if the topic was deleted
      */
     HeldIndex(Function<TopicId, @Nullable TenantId> tenantOfTopic) {
         this.tenantOfTopic = tenantOfTopic;
@@ -157,7 +163,10 @@ final class HeldIndex {
     private int ownerNumber(String owner) {
         if (owners.size() == Entry.MAX_OWNERS && !owners.containsKey(owner)) {
             throw new IllegalArgumentException(
-                    "held messages have more than " + Entry.MAX_OWNERS + " owners: " + owner);
+                    "cannot hold messages for more than "
+                            + Entry.MAX_OWNERS
+                            + " owners; refused owner: "
+                            + owner);
         }
         return owners.computeIfAbsent(owner, _ -> owners.size());
     }
@@ -198,7 +207,7 @@ final class HeldIndex {
         return owners.getOrDefault(owner, -1) == entry.owner();
     }
 
-    /** Gives a message its due time. */
+    /** Sets the due time of an undecided message. */
     void decide(Entry entry, long dueMillis) {
         TopicEntries topic = topicOf(entry);
         var decided = new Entry(entry.id(), entry.partition(), entry.bitsWhenDecided(dueMillis));
@@ -322,7 +331,7 @@ final class HeldIndex {
         return List.copyOf(page.entries);
     }
 
-    /** Keeps the first entries behind a position. */
+    /** Collects the first entries after a position, up to a limit. */
     private static final class Selection {
         final TreeSet<Entry> entries = new TreeSet<>(BY_DUE_TIME);
         final long afterMillis;

@@ -9,13 +9,13 @@ import io.mortise.spi.broker.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many messages may be held. No limit lets one topic use up what the others need.
+ * The limits on held messages. No limit lets one topic exhaust the capacity that others need.
  *
- * @param heapBytes the size of the index at which topics with many held messages are refused. The
- *     other topics may use a tenth more.
+ * @param heapBytes the index size at which topics with many held messages are refused. Other topics
+ *     may use 10 % more.
  */
 public record HeldLimits(long maxPerTopic, long maxPerTenant, long heapBytes) {
-    /** Owners keep state of their own for each undecided message. */
+    /** Limits undecided messages, because owners keep their own state for each of them. */
     static final int MAX_UNDECIDED_PER_TOPIC = 1_000_000;
 
     /** Up to this number of held messages, a topic may use the reserve of the index. */
@@ -26,7 +26,7 @@ public record HeldLimits(long maxPerTopic, long maxPerTenant, long heapBytes) {
         return index.size(topic.id()) >= FEW_MESSAGES;
     }
 
-    /** Returns why a topic cannot hold {@code added} more messages, or null if it can. */
+    /** Returns a refusal if a topic cannot hold {@code added} more messages, otherwise null. */
     @Nullable Refusal refusal(HeldIndex index, Topic topic, int added, long addedUndecided) {
         long held = index.size(topic.id());
         if (held + added > maxPerTopic) {

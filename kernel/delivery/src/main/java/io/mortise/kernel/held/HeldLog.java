@@ -20,14 +20,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Writes the log of held messages under one leader epoch. Nobody else does, so a record's offset is
- * known when it is added. After a failure nothing more is written. Used on one lane.
+ * Writes the log of held messages under one leader epoch. It is the only writer, so a record's
+ * offset is known when the record is added. Nothing is written after a failure. Confined to one
+ * serial executor.
  */
 final class HeldLog {
-    /** Whoever reads one message reads its whole batch. */
+    /** The batch size limit. It is small because reading one message reads its whole batch. */
     private static final int FULL_BYTES = 32 * 1024;
 
-    /** So many records are worth a move of the log's start. */
+    /** The minimum number of offsets by which the log start offset is advanced. */
     private static final int TRIMMED_AT_ONCE = 10_000;
 
     private final Partition partition;
@@ -36,12 +37,12 @@ final class HeldLog {
     private final Consumer<Refusal> onFailure;
     private final BatchBuilder builder = new BatchBuilder();
 
-    /** Finished, and without a place yet. */
+    /** Finished batches that have not been appended yet. */
     private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
 
     private @Nullable Batch open;
 
-    /** The buffer of the last batch, empty, for the next one. */
+    /** The cleared buffer of the last batch, kept for reuse. */
     private @Nullable ByteBuf spare;
 
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
@@ -53,7 +54,9 @@ final class HeldLog {
     private record Batch(ByteBuf bytes, CompletableFuture<Void> durable) {}
 
     /**
-     * @param onFailure told once, on the lane
+     * Creates a writer at the end of the log.
+     *
+     * @param onFailure called once, on the serial executor, when a write fails
      */
     HeldLog(Partition partition, int epoch, Executor lane, Consumer<Refusal> onFailure) {
         this.partition = partition;
@@ -64,7 +67,7 @@ final class HeldLog {
         this.startOffset = partition.logStartOffset();
     }
 
-    /** The offset of the next record. */
+    /** Returns the offset of the next record. */
     long nextOffset() {
         return nextOffset;
     }
@@ -72,7 +75,7 @@ final class HeldLog {
     /**
      * Adds a record.
      *
-     * @param value null takes the key away
+     * @param value the value, or null for a tombstone
      */
     void add(long nowMillis, String key, @Nullable ByteBuf value) {
         if (open == null) {
@@ -88,9 +91,10 @@ final class HeldLog {
     }
 
     /**
-     * Ends a group of records, which a crash leaves whole or not at all.
+     * Ends a group of records that is written atomically.
      *
-     * @return completes on the lane when all that was added so far is durable
+     * @return a future that completes on the serial executor when all records added so far are
+     *     durable
      */
     CompletableFuture<Void> commit() {
         if (open != null && builder.sizeBytes() >= FULL_BYTES) {
@@ -100,8 +104,9 @@ final class HeldLog {
     }
 
     /**
-     * Lets go of what lies below an offset once all that was added is durable. That spares
-     * compaction its work where messages leave soon; if it fails, compaction does it.
+     * Advances the log start offset to {@code offset} once all added records are durable. This
+     * saves compaction work when messages are held briefly. If it fails, compaction removes the
+     * records.
      */
     void keepFrom(long offset) {
         if (offset - startOffset >= TRIMMED_AT_ONCE) {

@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Finds or creates the log of held messages, and reads it. */
+/** Finds or creates the log of held messages, and replays it. */
 final class HeldOpening {
     static final String TOPIC = LogHost.HELD_TOPIC;
 
@@ -40,7 +40,7 @@ final class HeldOpening {
     private final HeldState state;
     private @Nullable Refusal unreadable;
 
-    /** What the log said under a leader epoch. */
+    /** The state that was replayed from the log under one leader epoch. */
     record Opened(Partition partition, int epoch, HeldState state) {}
 
     private HeldOpening(Topics topics) {
@@ -51,7 +51,10 @@ final class HeldOpening {
         return topic == null ? null : topic.tenant();
     }
 
-    /** Fails with a {@link RefusedException}; as UNSUPPORTED if another try is of no use. */
+    /**
+     * Opens and replays the log. The stage fails with a {@link RefusedException}, whose reason is
+     * UNSUPPORTED if a retry cannot succeed.
+     */
     static CompletionStage<Opened> open(DeliveryServices services) {
         Topic found = services.topics().find(TenantId.DEFAULT, TOPIC);
         CompletionStage<Topic> there =
@@ -83,8 +86,9 @@ final class HeldOpening {
                                 replay(Objects.requireNonNull(key), value, offset),
                         (from, to) ->
                                 LOG.error(
-                                        "{}: offsets {} to {} are damaged; messages that were held"
-                                                + " there are lost, and some may be appended twice",
+                                        "{}: offsets {} to {} are damaged; the delayed or"
+                                                + " uncommitted messages stored there are lost, and"
+                                                + " other messages may be appended twice",
                                         TOPIC,
                                         from,
                                         to - 1),

@@ -22,7 +22,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Reads held messages by their ids, each batch of the log once. Used on one lane. */
+/**
+ * Reads held messages by id, reading each batch of the log once. Confined to one serial executor.
+ */
 final class HeldReader implements LogCursor.Reader {
     private final LogCursor cursor;
     private final Executor lane;
@@ -37,7 +39,10 @@ final class HeldReader implements LogCursor.Reader {
         this.wanted = new TreeSet<>(ids);
     }
 
-    /** Completes on the lane, without the messages that are damaged or gone. */
+    /**
+     * Reads messages by id. The future completes on the serial executor, and omits messages that
+     * are damaged or deleted.
+     */
     static CompletableFuture<Map<Long, Stored>> read(
             Partition log, Executor lane, Scheduler scheduler, Collection<Long> ids) {
         var reader = new HeldReader(log, lane, scheduler, ids);

@@ -18,9 +18,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 
-/** The records of the log of held messages, as docs/internals/file-formats.md has them. Pure. */
+/**
+ * Encodes and decodes the records of the log of held messages, as specified in
+ * docs/internals/file-formats.md. Stateless.
+ */
 final class HeldRecords {
-    /** What keys begin with. */
+    /** The first character of a key, which identifies the record type. */
     static final char MESSAGE = 'm';
 
     static final char DECISION = 'd';
@@ -32,7 +35,7 @@ final class HeldRecords {
 
     private HeldRecords() {}
 
-    /** A message, and where it is to go. */
+    /** A held message and its destination partition. */
     record Stored(String owner, PartitionKey partition, long heldMillis, HeldMessage message) {
         Envelope envelope() {
             return new Envelope(
@@ -48,13 +51,16 @@ final class HeldRecords {
             long dueMillis,
             boolean brokerBuilt) {}
 
-    /** The batch that is being appended to a partition, as its producer state will know it. */
+    /**
+     * The batch that is being appended to a partition, identified by producer id and sequence
+     * number.
+     */
     record Append(PartitionKey partition, long producerId, int sequence, List<Long> ids) {}
 
     /**
-     * The last numbers of a source, the latest last.
+     * The most recent deduplication numbers of a source, oldest first.
      *
-     * @param offset of its record
+     * @param offset the offset of the source's record
      */
     record Source(long offset, long usedMillis, List<Long> numbers) {}
 
@@ -70,7 +76,7 @@ final class HeldRecords {
         return APPEND + partition.topic().toString() + '/' + partition.index();
     }
 
-    /** About as many as its record has. */
+    /** Returns the approximate size of a message's record in bytes. */
     static long bytes(HeldMessage message) {
         long bytes = (long) length(message.key()) + length(message.value());
         for (Property header : message.headers()) {
@@ -154,7 +160,9 @@ final class HeldRecords {
         byte version = in.readByte();
         if (version != VERSION) {
             throw new IllegalArgumentException(
-                    "a record has version " + version + ", which a later release wrote");
+                    "a record has version "
+                            + version
+                            + ", which requires a later release of Mortise");
         }
         return in;
     }

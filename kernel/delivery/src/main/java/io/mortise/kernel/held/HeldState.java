@@ -12,14 +12,16 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What the log of held messages adds up to, without their bytes. Used by one thread at a time. */
+/**
+ * The state that results from the log of held messages, without message contents. Not thread-safe.
+ */
 final class HeldState {
     final HeldIndex index;
 
-    /** By key, the one that was used last at the end. */
+    /** The deduplication sources by key, least recently used first. */
     final LinkedHashMap<String, Source> sources = new LinkedHashMap<>();
 
-    /** By key: those that a crash left under way. */
+    /** The appends that a crash interrupted, by key. */
     final Map<String, Append> appends = new HashMap<>();
 
     HeldState(HeldIndex index) {
@@ -27,9 +29,10 @@ final class HeldState {
     }
 
     /**
-     * The first offset of the log that is needed: decisions and appends lie behind their messages.
+     * Returns the first offset of the log that is still needed. Decision and append records always
+     * follow their messages, so they need not be considered.
      *
-     * @param end of the log
+     * @param end the end offset of the log
      */
     long firstNeeded(long end) {
         long first = index.firstId(end);
@@ -41,7 +44,7 @@ final class HeldState {
     /**
      * Applies a record of the log.
      *
-     * @throws IllegalArgumentException a later release wrote it
+     * @throws IllegalArgumentException if the record was written by a later release
      */
     void replay(String key, @Nullable ByteBuf value, long offset) {
         switch (key.charAt(0)) {
@@ -72,9 +75,9 @@ final class HeldState {
             }
             default ->
                     throw new IllegalArgumentException(
-                            "a record is of kind '"
+                            "a record has type '"
                                     + key.charAt(0)
-                                    + "', which a later release wrote");
+                                    + "', which requires a later release of Mortise");
         }
     }
 }

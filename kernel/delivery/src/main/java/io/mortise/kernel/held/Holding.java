@@ -36,8 +36,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The held messages from one reading of their log until it fails or the broker stops: notes
- * changes, and hands what is due to the {@link Outlet} of its partition. Used on one lane.
+ * Manages the held messages from one replay of their log until the log fails or the broker stops.
+ * Writes changes to the log, and passes due messages to the {@link Outlet} of their partition.
+ * Confined to one serial executor.
  */
 final class Holding {
     private static final int REMEMBERED_NUMBERS = 8;
@@ -83,7 +84,7 @@ final class Holding {
         }
     }
 
-    /** Goes on where the log says. */
+    /** Resumes interrupted appends and schedules the replayed messages. */
     void start() {
         for (Append append : state.appends.values()) {
             List<Entry> entries =
@@ -109,30 +110,30 @@ final class Holding {
     }
 
     /**
-     * Returns why no more messages fit on the disk, or null. Deletions and notes may use the disk's
-     * reserve, so that messages can still be cancelled.
+     * Returns the reason why no more messages fit on the disk, or null. Deletions and bookkeeping
+     * records may use the disk's reserve, so that messages can still be cancelled.
      */
     @Nullable String fullDisk() {
         return partition instanceof TransactionalPartition it ? it.fullDisk() : null;
     }
 
-    /** Returns a number above every id that was given so far. */
+    /** Returns a number greater than every id assigned so far. */
     long nextId() {
         return log.nextOffset();
     }
 
-    /** Whether a call was made before. */
+    /** Returns true if a call with the same source and number was already made. */
     boolean knows(Once once) {
         Source known = state.sources.get(HeldRecords.SOURCE + once.source());
         return known != null && known.numbers().contains(once.number());
     }
 
-    /** Completes when all that was noted so far is durable. */
+    /** Returns a future that completes when all changes so far are durable. */
     CompletableFuture<Void> durable() {
         return log.commit();
     }
 
-    /** Runs {@code next} on the lane when all that was noted so far is durable. */
+    /** Runs {@code next} on the serial executor when all changes so far are durable. */
     void whenDurable(Runnable next, Consumer<Throwable> onFailure) {
         log.commit()
                 .whenCompleteAsync(
@@ -198,10 +199,10 @@ final class Holding {
         return entry != null && index.isOwner(owner, entry) ? entry : null;
     }
 
-    /** Gives an undecided one its time. */
+    /** Sets the due time of an undecided message. */
     void decide(Entry entry, long dueMillis) {
         long now = nowMillis();
-        long due = Math.max(dueMillis, now); // in the order of decisions
+        long due = Math.max(dueMillis, now); // keeps the order of the decisions
         index.decide(entry, due);
         log.add(
                 now,
@@ -210,7 +211,10 @@ final class Holding {
         outlets.schedule(entry.partition());
     }
 
-    /** Drops a message unless it is null or leaving, and completes with whether it did. */
+    /**
+     * Drops a message unless it is null or is being appended. The future completes with true if the
+     * message was dropped.
+     */
     CompletableFuture<Boolean> cancel(@Nullable Entry entry) {
         boolean inTime = entry != null && !entry.leaving();
         if (entry != null && inTime) {
@@ -219,7 +223,7 @@ final class Holding {
         return durable().thenApply(_ -> inTime);
     }
 
-    /** Forgets one. */
+    /** Removes a message from the index and writes its tombstones. */
     void drop(Entry entry) {
         long now = nowMillis();
         index.remove(entry);
@@ -239,13 +243,15 @@ final class Holding {
         }
     }
 
-    /** Notes a batch that is about to be appended, and runs {@code then} when that is durable. */
+    /**
+     * Logs a batch that is about to be appended, and runs {@code then} when that record is durable.
+     */
     void announce(Append append, Runnable then) {
         log.add(nowMillis(), HeldRecords.appendKey(append.partition()), HeldRecords.encode(append));
         log.commit().thenRunAsync(then, lane);
     }
 
-    /** The batch that was announced is as durable as its topic asks. */
+    /** Called when an announced batch meets its topic's durability. Drops the batch's messages. */
     void appended(PartitionKey to, List<Entry> entries) {
         entries.forEach(this::drop);
         log.add(nowMillis(), HeldRecords.appendKey(to), null);
@@ -253,18 +259,21 @@ final class Holding {
         trim();
     }
 
-    /** Lets the log go of the records that nothing needs any more. */
+    /** Advances the log start offset past the records that are no longer needed. */
     void trim() {
         log.commit();
         log.keepFrom(state.firstNeeded(log.nextOffset()));
     }
 
-    /** Of messages that are durable; those that are damaged are left out. */
+    /** Reads messages that are already durable. Damaged messages are omitted. */
     CompletableFuture<Map<Long, Stored>> read(Collection<Long> ids) {
         return HeldReader.read(partition, always, services.scheduler(), ids);
     }
 
-    /** Reads a message; completes with null if {@code entry} is null or the message has left. */
+    /**
+     * Reads a message. Completes with null if {@code entry} is null or the message is no longer
+     * held.
+     */
     CompletableFuture<@Nullable Held> content(@Nullable Entry entry) {
         return entry == null
                 ? CompletableFuture.completedFuture(null)
@@ -302,7 +311,10 @@ final class Holding {
         return producerIds.get();
     }
 
-    /** Continues on the lane with the value of a stage, or with {@code onFailure}. */
+    /**
+     * Passes the value of a stage to {@code next} on the serial executor, or runs {@code onFailure}
+     * there.
+     */
     <T> void then(CompletionStage<T> stage, Consumer<T> next, Runnable onFailure) {
         stage.whenComplete(
                 (value, failed) ->
@@ -314,7 +326,7 @@ final class Holding {
                 .schedule(() -> lane.execute(task), TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
-    /** Runs nothing once this is closed. */
+    /** Returns the serial executor, which discards tasks once this object is closed. */
     Executor lane() {
         return lane;
     }

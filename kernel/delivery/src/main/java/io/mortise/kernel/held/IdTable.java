@@ -14,9 +14,9 @@ import java.util.function.LongPredicate;
 
 /**
  * A sorted map from ids to values that needs 12 bytes for each entry. Ids are added in ascending
- * order. The upper bits of a value are its rank, and the table finds the entry with the lowest rank
- * without a second index: entries lie in chunks, and the chunks are ordered by their lowest rank.
- * Not thread-safe.
+ * order. The upper bits of a value are its rank. The table finds the entry with the lowest rank
+ * without a second index: entries are stored in chunks, and the chunks are ordered by their lowest
+ * rank. Not thread-safe.
  */
 final class IdTable {
     /** Returned instead of an id that does not exist. */
@@ -28,7 +28,7 @@ final class IdTable {
     private static final int CHUNK_SLOTS = 512;
     private static final int SLOT_BYTES = Integer.BYTES + Long.BYTES;
 
-    /** A chunk, the headers of its arrays, and its nodes in both trees. */
+    /** The heap overhead of a chunk: the object, its array headers, and its nodes in both trees. */
     private static final int CHUNK_BYTES = 192;
 
     private static final Comparator<Chunk> BY_RANK =
@@ -84,6 +84,8 @@ final class IdTable {
     }
 
     /**
+     * Creates an empty table.
+     *
      * @param rankShift the number of lower bits of a value that are not part of its rank
      * @param heapChanges receives the number of bytes by which the table grows or shrinks
      */

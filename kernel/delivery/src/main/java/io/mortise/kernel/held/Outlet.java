@@ -25,15 +25,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Appends what is due to one partition, a batch at a time, as an idempotent producer. The producer
- * id and sequence number of a batch are durable before it is appended, so the partition knows it if
- * it comes again after a crash. Used on the lane of its {@link Holding}.
+ * Appends due messages to one partition as an idempotent producer, one batch at a time. The
+ * producer id and sequence number of a batch are durable before it is appended, so the partition
+ * detects a duplicate after a crash. Confined to the serial executor of its {@link Holding}.
  */
 final class Outlet {
     private static final Logger LOG = LoggerFactory.getLogger(Outlet.class);
     private static final int FULL_BYTES = 256 * 1024;
 
-    /** A batch counts as at least this size, because whole batches of the log are read for it. */
+    /**
+     * The minimum size charged for a batch, because whole batches of the log are read to build it.
+     */
     private static final int MIN_ACTIVE_BYTES = 32 * 1024;
 
     private static final long MIN_PAUSE_MILLIS = 100;
@@ -43,7 +45,7 @@ final class Outlet {
     private final Outlets outlets;
     private final PartitionKey partition;
 
-    /** What is under way; empty if nothing is. */
+    /** The messages that are being appended, or an empty list. */
     private List<Entry> batch = List.of();
 
     private boolean idle = true;
@@ -64,12 +66,12 @@ final class Outlet {
         return partition;
     }
 
-    /** Returns true if it neither has a batch nor waits for room to begin one. */
+    /** Returns true if the outlet neither has a batch nor waits for memory to begin one. */
     boolean idle() {
         return idle;
     }
 
-    /** Goes on with what a crash left under way. */
+    /** Resumes an append that a crash interrupted. */
     void resume(Append append, List<Entry> entries) {
         entries.forEach(holding.index()::markLeaving);
         batch = entries;
@@ -79,13 +81,13 @@ final class Outlet {
         wake();
     }
 
-    /** Asks for room to begin a batch, or to try the current one again. */
+    /** Requests memory to begin a batch or to retry the current one. */
     void wake() {
         idle = false;
         outlets.awaitRoom(this);
     }
 
-    /** Called when there is room for a batch. */
+    /** Called when memory is available for a batch. */
     void proceed() {
         Topic topic = holding.topic(partition);
         if (topic == null) {
@@ -144,7 +146,7 @@ final class Outlet {
         outlets.addActiveBytes(change);
     }
 
-    /** Leaves its room to other outlets, and reads the batch again after a pause. */
+    /** Releases the batch's memory to other outlets, and reads the batch again after a backoff. */
     private void retryLater() {
         holding.later(this::wake, pauseMillis);
         pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
@@ -178,7 +180,8 @@ final class Outlet {
         Topic topic = holding.topic(partition);
         if (found.size() < batch.size() && topic != null) {
             LOG.error(
-                    "{} held messages for topic '{}' partition {} are damaged and lost",
+                    "{} held messages for topic '{}' partition {} are damaged and will not be"
+                            + " delivered",
                     batch.size() - found.size(),
                     topic.name(),
                     partition.index());
@@ -251,7 +254,7 @@ final class Outlet {
             case DUPLICATE_SEQUENCE -> done(count);
             case BUSY -> log.onCapacity(holding.lane(), again);
             case OUT_OF_ORDER_SEQUENCE, UNKNOWN_PRODUCER, FENCED_PRODUCER -> {
-                producerId = -1; // the log has lost its end, and this batch is not in it
+                producerId = -1; // the log was truncated and does not contain this batch
                 announce();
             }
             default -> {

@@ -16,21 +16,21 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when each {@link Outlet} works: when its first message is due, and when the batches of
- * the others leave room in memory. Outlets take turns, so a partition with millions of due messages
- * does not hold up the others. Used on the lane of its {@link Holding}.
+ * Schedules each {@link Outlet}: it runs when its first message is due and the batches of other
+ * outlets leave enough memory. Outlets run in turn, so a partition with millions of due messages
+ * does not starve the others. Confined to the serial executor of its {@link Holding}.
  */
 final class Outlets {
-    /** The longest wait before the wall clock is read again, in case it was set. */
+    /** The maximum wait before the wall clock is read again, in case it was adjusted. */
     private static final long CLOCK_CHECK_MILLIS = 1_000;
 
     /**
-     * The least time between two turns. A batch costs two forces and four records whatever it
-     * holds, so what becomes due in quick succession leaves together.
+     * The minimum time between two timer runs. A batch costs two fsyncs and four records regardless
+     * of its size, so messages that become due in quick succession are batched.
      */
     private static final long GATHER_MILLIS = 10;
 
-    /** No further batch is begun while those under way have this size. */
+    /** No further batch is started while the batches in progress have this total size. */
     private static final long MAX_ACTIVE_BYTES = 8 << 20;
 
     private final Holding holding;
@@ -48,7 +48,7 @@ final class Outlets {
     private long activeBytes;
     private boolean admitting;
 
-    /** When an idle outlet has to work again. */
+    /** The time at which an idle outlet must run again. */
     private record Alarm(long dueMillis, long serial, Outlet outlet) {}
 
     Outlets(Holding holding, Scheduler scheduler) {
@@ -60,7 +60,7 @@ final class Outlets {
         return byPartition.computeIfAbsent(partition, key -> new Outlet(holding, this, key));
     }
 
-    /** Takes note that a partition may have a message that is due earlier than its others. */
+    /** Reschedules a partition that may have a new earliest due time. */
     void schedule(PartitionKey partition) {
         Outlet outlet = of(partition);
         Entry first = outlet.idle() ? holding.index().firstDue(partition) : null;
@@ -79,7 +79,10 @@ final class Outlets {
         }
     }
 
-    /** Continues at once if a message was due at the last turn; otherwise waits for a turn. */
+    /**
+     * Continues immediately if a message was due at the last timer run, otherwise schedules the
+     * partition.
+     */
     void scheduleAfterBatch(PartitionKey partition) {
         Entry first = holding.index().firstDue(partition);
         if (first != null && first.dueMillis() <= Math.min(turnedMillis, holding.nowMillis())) {
@@ -89,13 +92,15 @@ final class Outlets {
         }
     }
 
-    /** Calls {@link Outlet#proceed} when there is room, in the order of these calls. */
+    /** Calls {@link Outlet#proceed} when memory is available, in the order of the requests. */
     void awaitRoom(Outlet outlet) {
         waitingForRoom.add(outlet);
         admit();
     }
 
-    /** Adds to the bytes of the batches that are under way, or subtracts from them. */
+    /**
+     * Adjusts the total size of the batches in progress by {@code change}, which may be negative.
+     */
     void addActiveBytes(long change) {
         activeBytes += change;
         admit();
@@ -115,7 +120,7 @@ final class Outlets {
         }
     }
 
-    /** Forgets the outlets of deleted topics. A batch that is under way ends by itself. */
+    /** Removes the outlets of deleted topics. A batch in progress finishes on its own. */
     void removeDeleted() {
         byPartition.keySet().removeIf(key -> holding.topic(key) == null);
         alarms.keySet().removeIf(outlet -> holding.topic(outlet.partition()) == null);

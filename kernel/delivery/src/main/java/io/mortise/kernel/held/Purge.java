@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 
 /**
  * Drops the messages that a topic held when the purge began. Each step waits until the previous one
- * is durable, so that millions of deletions neither fill the heap nor block the lane. Used on the
- * lane of its {@link Holding}.
+ * is durable, so that millions of deletions neither fill the heap nor block the executor. Confined
+ * to the serial executor of its {@link Holding}.
  */
 final class Purge {
     private static final int MESSAGES_PER_STEP = 8_192;

@@ -1,15 +1,15 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Messages that are kept aside until they are due or their owner has decided. {@link
- * io.mortise.kernel.held.BrokerHeldMessages} is the way in. How it works:
+ * Stores messages outside their topic until they are due or their owner commits or cancels them.
+ * The entry point is {@link io.mortise.kernel.held.BrokerHeldMessages}. The design is described in
  * docs/internals/held-messages.md.
  *
  * <p>Imports {@code delivery}, {@code partition}, {@code record}, {@code state}.
  *
  * <ul>
- *   <li>A message that was held is appended once and not before its time, and one that was
- *       cancelled never, whatever dies or fails when ({@code HeldMessagesTest}).
+ *   <li>A held message is appended exactly once and not before it is due, and a cancelled message
+ *       is never appended, regardless of crashes and failures ({@code HeldMessagesTest}).
  * </ul>
  */
 @NullMarked

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The events of {@link Positions}: one byte of kind, then fields, big endian, text behind a 32-bit
- * length. Kinds are never reused.
+ * Encodes and applies the events of {@link Positions}. An event is one type byte followed by
+ * big-endian fields; a string is preceded by its 32-bit length. Type values are never reused.
  */
 final class PositionEvents implements StateCodec<PositionState> {
     private static final byte STATE = 1;
@@ -32,29 +32,29 @@ final class PositionEvents implements StateCodec<PositionState> {
     private static final byte OVER = 6;
     private static final byte ENDED = 7;
 
-    /** Length of a text that is none. */
+    /** The length that encodes a null string. */
     private static final int NO_TEXT = -1;
 
-    /** Somebody begins: earlier epochs are over. */
+    /** Encodes the start of a new writer, which fences earlier epochs. */
     static ByteBuf begun(long epoch) {
         return Unpooled.buffer().writeByte(BEGUN).writeLong(epoch);
     }
 
-    /** Texts that change; null takes one away. */
+    /** Encodes changed positions. A null value removes its key. */
     static ByteBuf written(Map<String, ? extends @Nullable String> changes) {
         ByteBuf out = Unpooled.buffer().writeByte(WRITTEN);
         writeTexts(out, changes);
         return out;
     }
 
-    /** A producer is about to write to more partitions. */
+    /** Encodes that a producer is about to write to additional partitions. */
     static ByteBuf enlisted(long producerId, Collection<PartitionKey> partitions) {
         ByteBuf out = Unpooled.buffer().writeByte(ENLISTED).writeLong(producerId);
         writePartitions(out, partitions);
         return out;
     }
 
-    /** What a transaction wrote counts, and these are the positions behind it. */
+    /** Encodes the commit of a transaction, with the positions after its records. */
     static ByteBuf committed(
             long producerId,
             short epoch,
@@ -66,17 +66,17 @@ final class PositionEvents implements StateCodec<PositionState> {
         return out;
     }
 
-    /** A producer commits nothing any more. */
+    /** Encodes that a producer can no longer commit. */
     static ByteBuf over(long producerId) {
         return Unpooled.buffer().writeByte(OVER).writeLong(producerId);
     }
 
-    /** All transactions of a producer have their end in every partition. */
+    /** Encodes that all transactions of a producer have their markers in every partition. */
     static ByteBuf ended(long producerId) {
         return Unpooled.buffer().writeByte(ENDED).writeLong(producerId);
     }
 
-    /** All but the positions. */
+    /** Encodes a snapshot of the state without its positions. */
     static ByteBuf emptied(PositionState state) {
         ByteBuf out = Unpooled.buffer();
         writeState(out, state, Map.of());
@@ -110,7 +110,7 @@ final class PositionEvents implements StateCodec<PositionState> {
             }
             case OVER -> producer(state, in.readLong()).over = true;
             case ENDED -> state.producers.remove(in.readLong());
-            default -> throw new IllegalStateException("position event of unknown kind " + kind);
+            default -> throw new IllegalStateException("unknown position event type " + kind);
         }
         return state;
     }
@@ -183,8 +183,8 @@ final class PositionEvents implements StateCodec<PositionState> {
 
     @Override
     public String afterDamage() {
-        return "Connectors of these names begin anew where no other system knows their positions:"
-                + " records may arrive again";
+        return "The connectors with these names restart from the beginning unless an external"
+                + " system stores their positions, so records may be delivered again";
     }
 
     private static void writeTexts(ByteBuf out, Map<String, ? extends @Nullable String> texts) {

@@ -8,13 +8,15 @@ import io.mortise.kernel.state.FoldedState;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What is known under one name. Guarded by its shard's lock. */
+/** The state stored under one name. Guarded by its shard's lock. */
 final class PositionState extends FoldedState {
-    /** Of the last who began. */
+    /** The epoch of the latest writer. */
     long epoch;
 
     final Map<String, String> texts = new HashMap<>();
 
-    /** Producers whose transactions may have no end everywhere yet, by id. */
+    /**
+     * The producers whose transactions may still lack a marker in some partition, by producer id.
+     */
     final Map<Long, ProducerTransactions> producers = new HashMap<>();
 }

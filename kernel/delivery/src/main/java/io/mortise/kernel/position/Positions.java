@@ -28,14 +28,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /**
- * Durable named positions: texts by text key, in the words of whoever keeps them. One at a time
- * writes under a name: {@link #begin} gives it an epoch, and what earlier ones write is refused.
- * The topic is made when the first name begins. Any thread; nothing blocks. Stages complete when a
- * change is durable, or fail with a {@link RefusedException}; then it is not known whether the
- * change is there.
+ * A durable store of named positions. Each name maps string keys to string values, whose format the
+ * writer defines. A name has one writer at a time: {@link #begin} assigns it an epoch, and writes
+ * with earlier epochs are refused. The topic is created on first use. Thread-safe and non-blocking.
+ * Stages complete when a change is durable, or fail with a {@link RefusedException}, in which case
+ * the change may or may not have been stored.
  */
 public final class Positions {
-    /** The topic that keeps them. */
+    /** The internal topic that stores the positions. */
     static final String TOPIC = "__mortise_positions";
 
     private final DeliveryServices services;
@@ -51,8 +51,8 @@ public final class Positions {
     }
 
     /**
-     * Reads what there is, and ends the transactions that a crash left open. Completes when all
-     * positions are there.
+     * Loads the stored positions, and ends the transactions that a crash left open. The stage
+     * completes when all positions are loaded.
      */
     public CompletionStage<Void> start() {
         boolean any = services.topics().find(TenantId.DEFAULT, TOPIC) != null;
@@ -68,7 +68,7 @@ public final class Positions {
             if (known == null || mayBeTriedAgain(known)) {
                 Scheduler scheduler = services.scheduler();
                 known =
-                        log.open() // completes on a thread that is not ours
+                        log.open() // may complete on another component's thread
                                 .thenRunAsync(() -> {}, scheduler::execute)
                                 .toCompletableFuture();
                 opened = known;
@@ -79,7 +79,10 @@ public final class Positions {
         }
     }
 
-    /** Not where the log itself cannot be read: the operator was told why. */
+    /**
+     * Returns true if opening failed with a retriable error. An unreadable log is not retried; its
+     * cause has been logged.
+     */
     private static boolean mayBeTriedAgain(CompletableFuture<Void> opening) {
         if (!opening.isCompletedExceptionally()) {
             return false;
@@ -91,9 +94,9 @@ public final class Positions {
     }
 
     /**
-     * Begins to write under a name.
+     * Registers a new writer for a name, and fences earlier writers.
      *
-     * @return an epoch above all that the name ever had, though it was deleted in between
+     * @return an epoch greater than any that the name has had, even if it was deleted in between
      */
     public CompletionStage<Long> begin(TenantId tenant, String name) {
         var given = new long[1];
@@ -112,7 +115,7 @@ public final class Positions {
                         });
     }
 
-    /** Nobody writes in the name of those producers any more. */
+    /** Ends the transactions of all producers of a key, which no longer have a writer. */
     private void endAll(String key) {
         List<Long> left =
                 log.with(
@@ -122,9 +125,9 @@ public final class Positions {
     }
 
     /**
-     * What is written under a name; empty if nothing is.
+     * Returns the positions stored under a name, or an empty map if there are none.
      *
-     * @throws RefusedException it is not known now
+     * @throws RefusedException if the positions are not loaded yet
      */
     public Map<String, String> read(TenantId tenant, String name) {
         String key = StateLog.key(tenant, name);
@@ -133,14 +136,15 @@ public final class Positions {
         }
         if (!log.readable(key)) {
             throw new RefusedException(
-                    Reason.NOT_READY, "the positions of " + name + " are not read yet");
+                    Reason.NOT_READY,
+                    "the positions of " + name + " have not been loaded yet; retry later");
         }
         return log.with(key, state -> state == null ? Map.of() : Map.copyOf(state.texts));
     }
 
     /**
-     * The same for who writes them, after a failure, too: what it wrote before is there, or will
-     * never be.
+     * Reads the positions for their writer, also after a failure. Every earlier write is either
+     * included in the result or will never take effect.
      *
      * @param epoch as for {@link #write}
      */
@@ -159,10 +163,11 @@ public final class Positions {
     }
 
     /**
-     * Changes texts, all or none.
+     * Changes positions atomically.
      *
-     * @param epoch that {@link #begin} gave; refused as FENCED_EPOCH if it is not the last one
-     * @param changes null takes a text away
+     * @param epoch the epoch from {@link #begin}; the write is refused with FENCED_EPOCH if it is
+     *     not the latest
+     * @param changes the new values; a null value removes its key
      */
     public CompletionStage<Void> write(
             TenantId tenant,
@@ -178,16 +183,18 @@ public final class Positions {
                 });
     }
 
-    /** Throws if somebody with a later epoch writes under the name. */
+    /** Throws if the name was deleted or has a writer with a later epoch. */
     static void check(@Nullable PositionState state, String name, long epoch) {
         if (state == null || state.epoch != epoch) {
             throw new RefusedException(
                     Reason.FENCED_EPOCH,
-                    "somebody else writes the positions of " + name + " by now");
+                    "cannot write the positions of "
+                            + name
+                            + ": a newer writer has taken over, or they were deleted");
         }
     }
 
-    /** Forgets a name; who writes under it is refused from then on. */
+    /** Deletes the positions of a name. Later writes of its current writer are refused. */
     public CompletionStage<Void> delete(TenantId tenant, String name) {
         return services.topics().find(TenantId.DEFAULT, TOPIC) == null
                 ? CompletableFuture.completedFuture(null)
@@ -195,7 +202,10 @@ public final class Positions {
                         .thenRun(() -> endAll(StateLog.key(tenant, name)));
     }
 
-    /** What a crash left open still has to be ended. */
+    /**
+     * Returns the event that deletes a name. The state of its producers is kept, because their open
+     * transactions must still be ended.
+     */
     private static @Nullable ByteBuf forgotten(@Nullable PositionState state) {
         return state == null || state.producers.isEmpty() ? null : PositionEvents.emptied(state);
     }
@@ -221,9 +231,10 @@ public final class Positions {
     }
 
     /**
-     * Appends what follows from the state of a key, with nothing in between.
+     * Atomically computes an event from the state of a key and appends it.
      *
-     * @param next answers null to delete it; what it throws fails the stage
+     * @param next returns the event, or null to delete the key; an exception from it fails the
+     *     stage
      */
     CompletionStage<Void> change(
             String key, Function<@Nullable PositionState, @Nullable ByteBuf> next) {

@@ -9,23 +9,23 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * What has to be known of a producer's transactions to end them without it. Guarded by its shard's
+ * The state needed to end a producer's transactions without the producer. Guarded by its shard's
  * lock.
  */
 final class ProducerTransactions {
-    /** Of a producer that has committed nothing. */
+    /** The value of {@link #committed} for a producer that has not committed a transaction. */
     static final short NONE = -1;
 
-    /** Epoch of the last transaction that was committed; each has one of its own. */
+    /** The epoch of the last committed transaction. Each transaction has its own epoch. */
     short committed = NONE;
 
-    /** Nothing is committed any more. */
+    /** True if the producer can no longer commit. */
     boolean over;
 
-    /** Where that one wrote. */
+    /** The partitions of the last committed transaction. */
     Set<PartitionKey> committedIn = Set.of();
 
-    /** Wherever the producer may have written. */
+    /** All partitions to which the producer may have written. */
     final Set<PartitionKey> enlisted = new LinkedHashSet<>();
 
     ProducerTransactions copy() {

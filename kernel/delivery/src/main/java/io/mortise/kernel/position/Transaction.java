@@ -20,10 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One transaction. Readers of its partitions see nothing behind its first record until it ends, so
- * it is aborted if it takes too long. Whoever writes to it makes batches with the attribute {@code
- * TRANSACTIONAL}, {@link #producerId}, {@link #epoch} and no sequence numbers. Used by one at a
- * time; nothing blocks.
+ * One transaction. Readers of its partitions that read in offset order cannot pass its first record
+ * until it ends, so it is aborted after a timeout. The writer builds batches with the attribute
+ * {@code TRANSACTIONAL}, {@link #producerId}, {@link #epoch} and no sequence numbers. Not
+ * thread-safe; the methods do not block.
  */
 public final class Transaction {
     private final TransactionalProducer producer;
@@ -33,7 +33,7 @@ public final class Transaction {
     private final CompletableFuture<Void> outcome = new CompletableFuture<>();
     private final Registration timeout;
 
-    /** Why it was aborted. Set before anybody else knows of it. */
+    /** The reason for the abort, or null. Set before the abort becomes visible elsewhere. */
     private volatile @Nullable RefusedException aborted;
 
     Transaction(TransactionalProducer producer, Identity identity, long timeoutNanos) {
@@ -51,7 +51,7 @@ public final class Transaction {
         return epoch;
     }
 
-    /** Completes when it may write to these partitions, too. */
+    /** Adds partitions to the transaction. The stage completes when they may be written to. */
     public CompletionStage<Void> enlist(Collection<PartitionKey> more) {
         partitions.addAll(more);
         List<PartitionKey> unknown =
@@ -70,7 +70,10 @@ public final class Transaction {
                                                         state -> checkOpen(state, known))));
     }
 
-    /** Whoever waits for a partition that is away for long is told so. */
+    /**
+     * Returns a stage that also fails when the transaction is aborted, so that callers do not wait
+     * indefinitely for an unavailable partition.
+     */
     private CompletionStage<Void> unlessAborted(CompletionStage<Void> stage) {
         var answer = new CompletableFuture<Void>();
         stage.whenComplete((done, failed) -> answer(answer, failed));
@@ -92,7 +95,9 @@ public final class Transaction {
     }
 
     /**
-     * @param known whether the producer has enlisted before, so that the state must have it
+     * Throws if the transaction has been aborted.
+     *
+     * @param known true if the producer has enlisted before, so that the state must contain it
      */
     private void checkOpen(PositionState state, boolean known) {
         RefusedException why = aborted;
@@ -100,7 +105,8 @@ public final class Transaction {
             throw why;
         }
         ProducerTransactions noted = state.producers.get(identity.producerId);
-        if (noted == null ? known : noted.over) { // positions would pass aborted records
+        // A commit would advance the positions past aborted records.
+        if (noted == null ? known : noted.over) {
             throw new RefusedException(
                     Reason.NOT_READY,
                     "a transaction of " + producer.name() + " was aborted by the broker");
@@ -108,9 +114,9 @@ public final class Transaction {
     }
 
     /**
-     * Commits what was written, all of which is durable, and changes the positions with it. Both
-     * are certain when the stage completes, and readers see it soon; if it fails, either both have
-     * happened or neither.
+     * Commits the written records, which must all be durable, and changes the positions atomically
+     * with them. When the stage completes, both are guaranteed and the records become visible
+     * shortly after. If it fails, either both or neither have taken effect.
      */
     public CompletionStage<Void> commit(Map<String, ? extends @Nullable String> changes) {
         boolean known = !identity.enlisted.isEmpty();
@@ -136,7 +142,7 @@ public final class Transaction {
         }
     }
 
-    /** What was written never counts; does nothing behind the end of {@link #commit}. */
+    /** Aborts the transaction. Has no effect after {@link #commit} has completed. */
     public void abort() {
         abort(new RefusedException(Reason.INVALID_TRANSACTION, "the transaction was aborted"));
     }
@@ -156,8 +162,9 @@ public final class Transaction {
                         Reason.STORAGE_UNAVAILABLE,
                         "a transaction of "
                                 + producer.name()
-                                + " was not through after "
+                                + " did not complete within "
                                 + nanos / 1_000_000_000
-                                + " s and was aborted: one of its partitions takes no records"));
+                                + " s and was aborted: one of its partitions is not accepting"
+                                + " records"));
     }
 }

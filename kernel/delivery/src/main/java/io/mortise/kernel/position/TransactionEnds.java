@@ -27,11 +27,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Carries out how transactions end: writes their markers, again and again until they are durable or
- * their topic is gone. Any thread.
+ * Writes the commit and abort markers of transactions, and retries until they are durable or their
+ * topic is deleted. Thread-safe.
  */
 final class TransactionEnds {
-    /** Each transaction has an epoch of its own, which its marker raises (KIP-890). */
+    /**
+     * The transaction version: each transaction has its own epoch, which its marker increments
+     * (KIP-890).
+     */
     private static final int VERSION = 2;
 
     private static final long PAUSE_NANOS = 100_000_000;
@@ -45,9 +48,10 @@ final class TransactionEnds {
     }
 
     /**
-     * Markers on their way.
+     * The progress of writing a transaction's markers.
      *
-     * @param placed all have their place: more may be written behind them
+     * @param placed completes when all markers have offsets, so that further records may follow
+     *     them
      */
     record Ending(CompletableFuture<Void> placed, CompletableFuture<Void> durable) {
         static final Ending NONE =
@@ -56,7 +60,7 @@ final class TransactionEnds {
                         CompletableFuture.completedFuture(null));
     }
 
-    /** Ends the transaction of an epoch. */
+    /** Writes the markers for the transaction with the given producer id and epoch. */
     Ending end(long producerId, int epoch, boolean commit, Collection<PartitionKey> partitions) {
         var marker = new TransactionMarker(producerId, (short) (epoch + 1), commit, 0);
         List<CompletableFuture<Void>> placed = new ArrayList<>();
@@ -75,8 +79,8 @@ final class TransactionEnds {
     }
 
     /**
-     * Ends all transactions of a producer: nothing of it is committed from now on, what was is
-     * carried out, and the rest is aborted.
+     * Ends all transactions of a producer: prevents further commits, writes the markers of the
+     * committed transaction, and aborts the rest.
      */
     void endAll(Positions positions, String key, long producerId) {
         var left = new AtomicReference<ProducerTransactions>();
@@ -114,12 +118,14 @@ final class TransactionEnds {
                                 end(producerId, all.committed + 1, false, all.enlisted).durable);
     }
 
-    /** Throws if somebody has ended them all. */
+    /**
+     * Returns the state of a producer, or throws if all its transactions have already been ended.
+     */
     private static ProducerTransactions known(@Nullable PositionState state, long producerId) {
         ProducerTransactions known = state == null ? null : state.producers.get(producerId);
         if (known == null) {
             throw new RefusedException(
-                    Reason.UNKNOWN_PRODUCER, "producer " + producerId + " has nothing open");
+                    Reason.UNKNOWN_PRODUCER, "producer " + producerId + " has no open transaction");
         }
         return known;
     }
@@ -154,7 +160,7 @@ final class TransactionEnds {
         if (refusal == null) {
             ending.placed.complete(null);
         } else if (refusal.reason() == Reason.FENCED_PRODUCER) {
-            ended(ending); // it is there, and more behind it
+            ended(ending); // the marker was already written, and later records follow it
         } else if (refusal.reason() == Reason.BUSY) {
             partition.onCapacity(scheduler::execute, () -> write(to, marker, ending));
         } else {

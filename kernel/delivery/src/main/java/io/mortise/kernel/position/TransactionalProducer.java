@@ -19,12 +19,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Writes one transaction after the other on behalf of a name. Used by one at a time; nothing
- * blocks. What it leaves open is aborted when somebody else begins under its name, and when the
- * broker starts.
+ * Writes successive transactions for one name. Must be used by one caller at a time; the methods do
+ * not block. A transaction that is left open is aborted when another writer begins under the name,
+ * or when the broker starts.
  */
 public final class TransactionalProducer {
-    /** Each transaction has an epoch of its own; behind this one another id is due. */
+    /** The epoch at which a new producer id is needed. Each transaction has its own epoch. */
     private static final short LAST_EPOCH = Short.MAX_VALUE - 2;
 
     private final Transactions transactions;
@@ -32,12 +32,12 @@ public final class TransactionalProducer {
     private final String key;
     private final long ownerEpoch;
 
-    /** Guarded by this, as the next one. */
+    /** Guarded by this, as is {@link #last}. */
     private @Nullable Identity identity;
 
     private Ending last = Ending.NONE;
 
-    /** A producer id, and what was done under it. */
+    /** A producer id, with its current epoch and its enlisted partitions. */
     static final class Identity {
         final long producerId;
         final Set<PartitionKey> enlisted = new HashSet<>();
@@ -56,7 +56,7 @@ public final class TransactionalProducer {
         this.ownerEpoch = ownerEpoch;
     }
 
-    /** Begins a transaction; the one before it has ended. */
+    /** Begins a transaction. The previous transaction must have ended. */
     public synchronized CompletionStage<Transaction> begin() {
         Identity known = identity;
         if (known != null && known.epoch == LAST_EPOCH) {
@@ -76,7 +76,7 @@ public final class TransactionalProducer {
         return made;
     }
 
-    /** Leaves nothing that somebody else would have to end. */
+    /** Closes the producer and ends its transactions, so that no recovery is needed. */
     public synchronized void close() {
         Identity known = identity;
         if (known != null) {
@@ -84,37 +84,40 @@ public final class TransactionalProducer {
         }
     }
 
-    /** What is open under an id is aborted, and what was committed is carried out. */
+    /** Retires a producer id: aborts its open transaction and completes its committed one. */
     synchronized void giveUp(Identity of) {
         if (identity == of) {
             identity = null;
-            last = Ending.NONE; // nothing of another id waits for it
+            last = Ending.NONE; // the next producer id need not wait for these markers
             if (!of.enlisted.isEmpty()) {
                 positions.ends().endAll(positions, key, of.producerId);
             }
         }
     }
 
-    /** Carries out that the transaction of an id is committed. */
+    /** Writes the commit markers of the current transaction, and increments the epoch. */
     synchronized void committed(Identity by, Set<PartitionKey> partitions) {
         last = positions.ends().end(by.producerId, by.epoch, true, partitions);
         by.epoch++;
     }
 
-    /** Completes when more may be written behind the end of the last transaction. */
+    /**
+     * Returns a stage that completes when records may be written after the last transaction's
+     * markers.
+     */
     synchronized CompletionStage<Void> placed() {
         return last.placed();
     }
 
-    /** Completes when the end of the last transaction is durable everywhere. */
+    /** Returns a stage that completes when all markers of the last transaction are durable. */
     synchronized CompletionStage<Void> settled() {
         return last.durable();
     }
 
     /**
-     * Appends an event, unless somebody else has begun.
+     * Appends an event unless another writer has fenced this one.
      *
-     * @param check throws if the event is void by now
+     * @param check throws if the event is no longer valid
      */
     CompletionStage<Void> change(ByteBuf event, Consumer<PositionState> check) {
         return positions.change(

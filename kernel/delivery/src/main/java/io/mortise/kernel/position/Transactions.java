@@ -13,8 +13,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * Transactions over several partitions that are committed by a write to {@link Positions}: what was
- * written counts exactly if the positions behind it are there. Any thread; nothing blocks.
+ * Transactions across partitions that are committed by a write to {@link Positions}. Their records
+ * are committed if and only if the corresponding positions are stored. Thread-safe and
+ * non-blocking.
  */
 public final class Transactions {
     private final Positions positions;
@@ -25,8 +26,11 @@ public final class Transactions {
     private int left;
 
     /**
-     * @param blocks producer ids that nobody else has
-     * @param timeoutNanos a transaction that is open for longer is aborted: it holds readers back
+     * Creates the service.
+     *
+     * @param blocks supplies blocks of unique producer ids
+     * @param timeoutNanos the time after which an open transaction is aborted, because it blocks
+     *     readers
      */
     public Transactions(
             Positions positions,
@@ -38,9 +42,9 @@ public final class Transactions {
     }
 
     /**
-     * Writes on behalf of a name.
+     * Creates a transactional producer for a name.
      *
-     * @param epoch that {@link Positions#begin} gave
+     * @param epoch the epoch from {@link Positions#begin}
      */
     public TransactionalProducer producer(TenantId tenant, String name, long epoch) {
         return new TransactionalProducer(this, positions, StateLog.key(tenant, name), epoch);
@@ -50,7 +54,7 @@ public final class Transactions {
         return timeoutNanos;
     }
 
-    /** One that nobody else has. */
+    /** Returns a new, unique producer id. */
     public CompletionStage<Long> producerId() {
         lock.lock();
         try {

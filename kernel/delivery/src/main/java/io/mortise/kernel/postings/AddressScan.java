@@ -20,8 +20,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Tells a {@link BlockBuilder} the addresses of the records in batches, as subscribers know them.
- * Batches that nobody can read are passed over. One thread at a time; may block.
+ * Passes the addresses of the records in fetched batches to a {@link BlockBuilder}, in the form
+ * that subscribers see. Unreadable batches are skipped. Not thread-safe; may block.
  */
 final class AddressScan {
     private static final int MAX_DECOMPRESSED = 64 << 20;
@@ -39,7 +39,7 @@ final class AddressScan {
         this.catchAll = TopicNames.keyIsAddress(topic.name());
     }
 
-    /** Shows the records from {@code from} to below {@code end}. */
+    /** Adds the records from {@code from} to {@code end} (exclusive) to the builder. */
     void show(FetchedBatches batches, long from, long end, BlockBuilder builder)
             throws IOException {
         for (FetchedBatches.Part part : batches.parts()) {
@@ -73,7 +73,8 @@ final class AddressScan {
         ByteBuffer target = ByteBuffer.wrap(loaded, 0, region.length());
         while (target.hasRemaining()) {
             if (region.file().read(target, region.position() + target.position()) < 0) {
-                throw new IOException(region.file().path() + " ends early");
+                throw new IOException(
+                        region.file().path() + " ended before all requested bytes were read");
             }
         }
         return Unpooled.wrappedBuffer(loaded, 0, region.length());

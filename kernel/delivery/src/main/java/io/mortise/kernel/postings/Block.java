@@ -8,19 +8,22 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 
 /**
- * The {@link Fingerprint}s of the records of a range of one log, in their order. Each of their
- * hashes is a column, and a column a string: the JVM looks through strings for a character with
- * vector instructions, many records at once.
+ * The {@link Fingerprint}s of the records in one offset range of a log, in offset order. Each hash
+ * of the fingerprint is a column. Columns are stored as strings, because the JVM searches a string
+ * for a character with vector instructions, which tests many records at once.
  *
- * @param epoch leader epoch under which they were read
- * @param from first offset that it speaks for
- * @param end one past the last
- * @param places of the records, counted from {@code from}; null where there are no gaps
+ * @param epoch the leader epoch under which the records were read
+ * @param from the first offset covered
+ * @param end the end offset (exclusive)
+ * @param places the offsets of the records relative to {@code from}, or null if there are no gaps
  */
 record Block(int epoch, long from, long end, String[] columns, char @Nullable [] places) {
     private static final int OBJECTS_BYTES = 256;
 
-    /** The first offset at or past {@code offset} that may hold what is asked for, or the end. */
+    /**
+     * Returns the first offset at or after {@code offset} that may match the query, or the end
+     * offset if there is none.
+     */
     long next(Query query, long offset) {
         int found = query.next(columns, index((int) (offset - from)));
         return found < 0 ? end : offset(found);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 
-/** Puts a {@link Block} together, or goes on with one. One thread at a time. */
+/** Builds a new {@link Block} or extends an existing one. Not thread-safe. */
 final class BlockBuilder {
     private static final int FEW = 1024;
 
@@ -15,7 +15,7 @@ final class BlockBuilder {
     private final char[][] columns = new char[Fingerprint.HASHES][];
     private final char[] hashes = new char[Fingerprint.HASHES];
 
-    /** Null as long as there is no gap. */
+    /** The relative offsets of the records, or null while there are no gaps. */
     private char @Nullable [] places;
 
     private int count;
@@ -39,13 +39,13 @@ final class BlockBuilder {
         places = known == null ? null : Arrays.copyOf(known, room);
     }
 
-    /** Adds a record behind all others; its address is borrowed. */
+    /** Appends a record. The address array is borrowed. */
     void add(long offset, byte[] address, int length) {
         Fingerprint.of(address, length, hashes);
         add(offset);
     }
 
-    /** Adds the marker of a transaction behind all others: see {@link Query#MARKERS}. */
+    /** Appends a transaction marker; see {@link Query#MARKERS}. */
     void addMarker(long offset) {
         Arrays.fill(hashes, Fingerprint.NONE);
         add(offset);
@@ -88,7 +88,7 @@ final class BlockBuilder {
         return count;
     }
 
-    /** All that was added, which speaks for the offsets up to {@code end}. */
+    /** Returns a block of all added records that covers the offsets up to {@code end}. */
     Block block(int epoch, long end) {
         String[] made = new String[columns.length];
         for (int i = 0; i < made.length; i++) {

@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A {@link Block} that is whole, between the moments at which somebody asks for it: a {@link
- * SmallFile} with magic {@code MPBK}. May block.
+ * Stores a complete {@link Block} on disk as a {@link SmallFile} with the magic {@code MPBK}. The
+ * methods may block.
  */
 final class BlockFile {
     private static final int MAGIC = 0x4D50424B;
@@ -26,7 +26,7 @@ final class BlockFile {
         this.file = new SmallFile(files, "", cell.toString(), MAGIC, VERSION);
     }
 
-    /** Null if there is none, or none that can be read. */
+    /** Returns the stored block, or null if the file is missing or unreadable. */
     @Nullable Block read() throws IOException {
         ByteBuffer body = file.read();
         if (body == null) {

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.UUID;
 
 /**
- * So many offsets of a partition that one {@link Block} speaks for them.
+ * A fixed-size offset range of a partition, which one {@link Block} covers.
  *
- * @param number counts them from offset 0
+ * @param number the index of the range, counted from offset 0
  */
 record Cell(TopicId topic, int partition, long number) {
-    /** What is counted from the start of one fits a character. */
+    /** The number of offsets in a cell, chosen so that a relative offset fits in a {@code char}. */
     static final int OFFSETS = 1 << 16;
 
     private static final int UUID_LENGTH = 36;
@@ -34,13 +34,16 @@ record Cell(TopicId topic, int partition, long number) {
         return from() + OFFSETS;
     }
 
-    /** As files are named; see {@link #parse}. */
+    /** Returns the name of the cell's file; see {@link #parse}. */
     @Override
     public String toString() {
         return topic + "-" + partition + "-" + number;
     }
 
-    /** Whose file that is, unfinished or not; null if it is none. */
+    /**
+     * Returns the cell that a complete or unfinished file belongs to, or null if the name is
+     * invalid.
+     */
     static @Nullable Cell parse(String name) {
         int dash = name.lastIndexOf('-');
         if (dash <= UUID_LENGTH) {

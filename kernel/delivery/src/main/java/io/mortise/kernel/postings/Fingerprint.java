@@ -7,15 +7,16 @@ import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.Murmur2;
 
 /**
- * What stands for an address in {@link Postings}: a short hash of each level behind the first, as
- * far as levels are kept, and one of the whole. The first level is nearly always the topic.
+ * The representation of an address in {@link Postings}: a short hash of each of the first few
+ * levels after the first, and a hash of the whole address. The first level is omitted because it is
+ * nearly always the topic name.
  */
 final class Fingerprint {
     static final int LEVELS = 3;
     static final int WHOLE = LEVELS;
     static final int HASHES = LEVELS + 1;
 
-    /** The address has no such level; no hash is this. */
+    /** Marks a level that the address does not have. No hash has this value. */
     static final char NONE = 0;
 
     private Fingerprint() {}

@@ -18,15 +18,18 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * Makes the {@link Block} of a cell from the log, or goes on with one, up to what is visible. What
- * cannot be read ends it there: who reads the records themselves is told why. Runs on the
- * scheduler's threads, one step after the other.
+ * Builds or extends the {@link Block} of a cell from the log, up to the high watermark. Indexing
+ * stops at an unreadable batch; the error is reported when a reader reads those records itself.
+ * Runs sequentially on the scheduler's threads.
  */
 final class Indexing {
     private static final Logger LOG = LoggerFactory.getLogger(Indexing.class);
     private static final int STEP_BYTES = 256 * 1024;
 
-    /** Readers wait for it: with large records they get a part first. */
+    /**
+     * The maximum bytes read in one run, so that waiting readers get a partial block if records are
+     * large.
+     */
     private static final int RUN_BYTES = 32 << 20;
 
     private final Partition partition;
@@ -41,9 +44,11 @@ final class Indexing {
     private long readBytes;
 
     /**
-     * @param epoch of the partition, before it was asked whether {@code known} still holds
-     * @param known what there is already, or null
-     * @param done told once
+     * Creates an indexing run.
+     *
+     * @param epoch the partition's leader epoch, read before {@code known} was validated
+     * @param known the block to extend, or null
+     * @param done called once when the run ends
      */
     Indexing(
             Partition partition,
@@ -85,7 +90,11 @@ final class Indexing {
                 readBytes += batches.sizeInBytes();
                 next = Math.clamp(batches.nextOffset(), next, end);
             } catch (IOException | RuntimeException e) {
-                LOG.debug("{}: no postings from offset {} on", partition.logId(), next, e);
+                LOG.debug(
+                        "Cannot index log {} from offset {}; readers scan it instead",
+                        partition.logId(),
+                        next,
+                        e);
             }
         }
         if (next > before) {
@@ -95,12 +104,12 @@ final class Indexing {
         }
     }
 
-    /** What there is now. */
+    /** Returns the block built so far. */
     Block block() {
         return builder.block(epoch, next);
     }
 
-    /** Records that it looked at. */
+    /** Returns the number of records that this run indexed. */
     int looked() {
         return builder.count() - begun;
     }

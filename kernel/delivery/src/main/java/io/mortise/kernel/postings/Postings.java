@@ -28,11 +28,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Says where in a log there may be something that a filter matches. Nothing is noted as records are
- * appended: a range is looked through when the first reader comes to it that wants little of it,
- * aside of the event loops, and all others find what was noted then. It is derived from the log and
- * may be lost at any time; what it leaves out is certain, what it names has to be looked at. Any
- * thread.
+ * An index that finds the offsets in a log that a filter may match. Nothing is indexed on append. A
+ * range is indexed outside the event loops when the first selective reader reaches it, and later
+ * readers reuse the result. The index is derived from the log and may be lost at any time. It has
+ * no false negatives, but callers must check for false positives. Thread-safe.
  */
 public final class Postings implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Postings.class);
@@ -42,13 +41,13 @@ public final class Postings implements AutoCloseable {
     private static final int COPIED_PER_NEW = 8;
     private static final long MAX_BYTES = 32 << 20;
 
-    /** So many blocks are made side by side: each takes a megabyte or two for a moment. */
+    /** The maximum number of blocks built concurrently. Each briefly takes one or two megabytes. */
     private static final int AT_ONCE = 4;
 
-    /** Beyond this, a reader wants too much for it to pay. */
+    /** The maximum number of filters for which using the index is worthwhile. */
     private static final int MAX_FILTERS = 64;
 
-    /** Files of it leave alone so much of the disk. */
+    /** The disk space that must remain free after a block file is written. */
     private static final long SPARE_BYTES = 256L << 20;
 
     private final Topics topics;
@@ -60,36 +59,38 @@ public final class Postings implements AutoCloseable {
     private final Metrics.Counter looked;
     private final List<Registration> registrations;
 
-    /** Memory only is touched under it. */
+    /** Guards the in-memory state. No I/O is performed while it is held. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** The one that was used last comes last. */
+    /** The cached blocks, least recently used first. */
     private final LinkedHashMap<Cell, Block> blocks = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** Who waits for what is being found out. */
+    /** The callbacks that wait for each cell that is being indexed. */
     private final Map<Cell, List<Runnable>> underWay = new HashMap<>();
 
     private final ArrayDeque<Runnable> due = new ArrayDeque<>();
     private int running;
 
-    /** Since it was tidied last. */
+    /** True if the index has been queried since the last cleanup. */
     private boolean asked;
 
     private volatile long bytes;
 
     /**
-     * As large as a broker needs it.
+     * Creates an index with the broker's default limits.
      *
-     * @param files where blocks are kept, a directory of its own
+     * @param files a dedicated directory for block files
      */
     public Postings(Topics topics, Scheduler scheduler, FileLayer files, Metrics metrics) {
         this(topics, scheduler, files, metrics, WORTHWHILE, MAX_BYTES);
     }
 
     /**
-     * @param files where blocks are kept, a directory of its own
-     * @param worthwhile fewer records are read faster than noted
-     * @param mostBytes of what is held in memory
+     * Creates an index with explicit limits.
+     *
+     * @param files a dedicated directory for block files
+     * @param worthwhile the minimum number of records for which indexing is faster than reading
+     * @param mostBytes the maximum size of the blocks in memory
      */
     public Postings(
             Topics topics,
@@ -120,16 +121,16 @@ public final class Postings implements AutoCloseable {
                         scheduler.repeat(this::tidy, TIDY_NANOS));
     }
 
-    /** A reader behind its feed has looked at so many records. */
+    /** Adds to the metric of records that lagging readers have examined. */
     public void looked(int records) {
         looked.add(records);
     }
 
     /**
-     * What one reader looks for in a partition.
+     * Creates the selection of one reader in a partition.
      *
-     * @param filters that may match in its topic
-     * @return null if it has to read everything
+     * @param filters the reader's filters that may match in the partition's topic
+     * @return the selection, or null if the reader must read all records
      */
     public @Nullable Selection select(Partition partition, List<AddressFilter> filters) {
         if (filters.size() > MAX_FILTERS) {
@@ -148,14 +149,14 @@ public final class Postings implements AutoCloseable {
     }
 
     /**
-     * Whether it pays to {@link #extend} for who reads from one offset to below another: what is
-     * there of a block is copied each time.
+     * Returns true if calling {@link #extend} is worthwhile for a reader of the offsets from {@code
+     * from} to {@code end} (exclusive). Each extension copies the existing part of the block.
      */
     public boolean worthwhile(long from, long end) {
         return end - from >= Math.max(worthwhile, from % Cell.OFFSETS / COPIED_PER_NEW);
     }
 
-    /** What is known of an offset, or null. */
+    /** Returns the valid cached block that covers an offset, or null. */
     @Nullable Block find(Partition partition, long offset) {
         Cell cell = Cell.of(partition, offset);
         lock.lock();
@@ -168,16 +169,19 @@ public final class Postings implements AutoCloseable {
         }
     }
 
-    /** Offsets of a log that failed, or lost its end with the power, are given again. */
+    /**
+     * Returns true if a block is still valid. Offsets are reused after a log is truncated by a
+     * failure or a power loss.
+     */
     private static boolean holds(Partition partition, Block block) {
         return partition.leaderEpoch() == block.epoch()
                 || partition.endOffsetOf(block.epoch()).endOffset() >= block.end();
     }
 
     /**
-     * Finds out more of the records at and behind {@code offset}.
+     * Indexes more of the records at and after {@code offset}.
      *
-     * @param then told once, on any thread, when more is known, or cannot be
+     * @param then called once, on any thread, when indexing has progressed or failed
      */
     public void extend(Partition partition, long offset, Runnable then) {
         Cell cell = Cell.of(partition, offset);
@@ -199,7 +203,7 @@ public final class Postings implements AutoCloseable {
     /**
      * Indexes a partition from an offset to its end, or to the first record that cannot be read.
      *
-     * @param done completed at the end; completing it earlier stops the work
+     * @param done completed when indexing ends; completing it earlier cancels the work
      */
     public void extendToEnd(Partition partition, long offset, CompletableFuture<Void> done) {
         extendToEnd(partition, offset, -1, done);
@@ -244,7 +248,7 @@ public final class Postings implements AutoCloseable {
                         .step();
             }
         } catch (RuntimeException e) {
-            LOG.error("{} cannot be made", cell, e);
+            LOG.error("Cannot build postings block {}; readers scan the log instead", cell, e);
             end(cell, null);
         }
     }
@@ -265,7 +269,7 @@ public final class Postings implements AutoCloseable {
         try {
             return new BlockFile(files, cell).read();
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{} cannot be read and is made again", cell, e);
+            LOG.debug("Cannot read postings block {}; rebuilding it from the log", cell, e);
             return null;
         }
     }
@@ -285,7 +289,7 @@ public final class Postings implements AutoCloseable {
                 new BlockFile(files, cell).write(block);
             }
         } catch (IOException e) {
-            LOG.debug("{} is not kept", cell, e);
+            LOG.debug("Cannot write postings block {}; it will be rebuilt when needed", cell, e);
         }
     }
 
@@ -318,7 +322,9 @@ public final class Postings implements AutoCloseable {
         bytes = now;
     }
 
-    /** Lets go of what its log has let go of, and of memory that nobody needs. */
+    /**
+     * Deletes the files of deleted log ranges, and frees the cached blocks if the index is idle.
+     */
     private void tidy() {
         try {
             for (String name : files.list("")) {
@@ -328,7 +334,7 @@ public final class Postings implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            LOG.debug("Files of postings cannot be deleted", e);
+            LOG.debug("Cannot delete obsolete postings files; retrying at the next cleanup", e);
         }
         letGoIfIdle();
     }

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.List;
 
-/** What a filter says of the {@link Fingerprint}s that it may match. */
+/** A filter translated into conditions on {@link Fingerprint}s. */
 final class Query {
     /**
-     * Finds the markers of transactions, whose hashes are all {@link Fingerprint#NONE}. Every
-     * reader has to see them: a transaction's records are delivered at its marker.
+     * Finds transaction markers, whose hashes are all {@link Fingerprint#NONE}. Every reader must
+     * see them, because a transaction's records are delivered at its marker.
      */
     static final Query MARKERS = new Query();
 
@@ -24,7 +24,7 @@ final class Query {
 
     private final int[] hashes = new int[Fingerprint.HASHES];
 
-    /** The hash that says most. */
+    /** The index of the most selective hash. */
     private final int sharpest;
 
     private Query() {
@@ -49,7 +49,7 @@ final class Query {
         sharpest = exact ? Fingerprint.WHOLE : best;
     }
 
-    /** Null if that would leave out next to nothing. */
+    /** Returns the query for a filter, or null if it would exclude almost nothing. */
     static @Nullable Query of(AddressFilter filter) {
         List<String> levels = filter.segments();
         boolean exact = !levels.contains("+") && !levels.contains("#");
@@ -63,10 +63,10 @@ final class Query {
     }
 
     /**
-     * The first place at or behind {@code from} whose fingerprint fits.
+     * Finds the first matching fingerprint at or after index {@code from}.
      *
-     * @param columns the fingerprints, a string for each of their hashes
-     * @return -1 if there is none
+     * @param columns the fingerprints, as one string for each hash
+     * @return the index of the match, or -1 if there is none
      */
     int next(String[] columns, int from) {
         String column = columns[sharpest];

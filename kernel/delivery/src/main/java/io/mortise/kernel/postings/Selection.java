@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 
-/** What one reader looks for in one partition, and where it may be. One thread at a time. */
+/** Finds the offsets in one partition that one reader's filters may match. Not thread-safe. */
 public final class Selection {
     private final Postings postings;
     private final Partition partition;
     private final Query[] queries;
 
-    /** Where each finds something next, at or past {@link #asked}. */
+    /** The next match of each query at or after {@link #asked}. */
     private final long[] found;
 
     private long asked = Long.MAX_VALUE;
     private @Nullable Block block;
 
-    /** Nothing is known from here on. */
+    /** The offset from which no index information is available. */
     private long unknownFrom = Long.MAX_VALUE;
 
     Selection(Postings postings, Partition partition, Query[] queries) {
@@ -31,22 +31,22 @@ public final class Selection {
         this.found = new long[queries.length];
     }
 
-    /** Begins a step: what was found out, or is no longer true, counts from now on. */
+    /** Discards cached results before a step, so that new and invalidated blocks take effect. */
     public void renew() {
         block = null;
         unknownFrom = Long.MAX_VALUE;
     }
 
-    /** Whether anything is known of {@code offset}. */
+    /** Returns true if {@code offset} is indexed. */
     public boolean knows(long offset) {
         return offset < unknownFrom && at(offset) != null;
     }
 
     /**
-     * The first offset from {@code from} to below {@code end} that is worth a look: one that may
-     * match, or of which nothing is known.
+     * Finds the first offset from {@code from} to {@code end} (exclusive) that must be read,
+     * because it may match or is not indexed.
      *
-     * @return {@code end} if there is none
+     * @return the offset, or {@code end} if there is none
      */
     public long next(long from, long end) {
         long offset = from;

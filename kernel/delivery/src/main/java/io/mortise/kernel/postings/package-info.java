@@ -1,14 +1,14 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * An index of the addresses in a partition, so that a reader with address filters can skip what it
- * does not want. It is made from the log when somebody asks, and may be dropped at any time.
+ * An index of the addresses in a partition, which lets a reader with address filters skip records
+ * that cannot match. It is built from the log on demand, and may be dropped at any time.
  *
  * <p>Imports {@code directory}, {@code record}, {@code routing}.
  *
  * <ul>
- *   <li>Who reads by it gets what a scan of the log finds, whatever became of the log ({@code
- *       CatchUpModelTest}, {@code CatchUpTest}).
+ *   <li>A reader that uses the index gets the same records as a full scan, however the log has
+ *       changed ({@code CatchUpModelTest}, {@code CatchUpTest}).
  * </ul>
  */
 @NullMarked

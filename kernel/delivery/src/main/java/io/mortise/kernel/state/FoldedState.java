@@ -4,41 +4,41 @@
 package io.mortise.kernel.state;
 
 /**
- * A state whose log holds changes: now and then it is written whole, which makes the changes before
- * it void. Every change has a number, one above that before it, so that one that is missing is
- * found out; and a slot, which is part of its key, so that key compaction keeps as many changes as
- * there are slots. Guarded by the shard's lock.
+ * A state that is logged as incremental changes, with an occasional snapshot that supersedes the
+ * earlier changes. Changes are numbered consecutively, so that a missing one is detected. Each
+ * change also has a slot that is part of its record key, so that key compaction keeps one change
+ * for each slot. Guarded by the shard's lock.
  */
 public abstract class FoldedState {
     private static final int MIN_BYTES = 4096;
 
-    /** What a change takes beside its own bytes, about. */
+    /** The approximate record overhead of a change, in bytes. */
     private static final int RECORD_BYTES = 40;
 
-    /** Of the last change. */
+    /** The number of the last change. */
     public long number;
 
-    /** Slots that changes in the log may lie in. */
+    /** The number of slots that changes in the log may occupy. */
     public int slots;
 
-    /** How it lies in the index. */
+    /** The state's current row in the index. */
     StateIndex.Row row = StateIndex.Row.ABSENT;
 
     private int next;
     private int changedBytes;
     private int wholeBytes;
 
-    /** Slot of the next change. */
+    /** Returns the slot of the next change. */
     int nextSlot() {
         return next;
     }
 
-    /** It was brought back from the index. */
+    /** Restores the next slot after the state was loaded from the index. */
     void resume(int nextSlot) {
         next = nextSlot;
     }
 
-    /** A change was noted. */
+    /** Records that a change was written. */
     void changed(long at, int slot, int bytes) {
         number = at;
         next = slot + 1;
@@ -46,22 +46,27 @@ public abstract class FoldedState {
         changedBytes += RECORD_BYTES + bytes;
     }
 
-    /** Whether changes were noted since it was written whole. */
+    /** Returns true if changes were written since the last snapshot. */
     boolean changed() {
         return next > 0;
     }
 
-    /** Whether changes take as much room as the whole. */
+    /**
+     * Returns true if the changes take as much space as a snapshot, so that a new snapshot is due.
+     */
     boolean foldDue() {
         return changedBytes >= Math.max(MIN_BYTES, wholeBytes);
     }
 
-    /** Who has it will write it whole; if nothing comes of that, it is due again in time. */
+    /**
+     * Records that the state's owner was asked to write a snapshot. If it does not, a snapshot
+     * becomes due again after further changes.
+     */
     void asked() {
         changedBytes = 0;
     }
 
-    /** It was written whole. */
+    /** Records that a snapshot was written. */
     void folded(int bytes) {
         next = 0;
         changedBytes = 0;

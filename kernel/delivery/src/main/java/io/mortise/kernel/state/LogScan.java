@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Consumer;
 
 /**
- * Reads a partition from an offset to the end that it has when the scan begins, for recovery.
- * Batches of the broker's own are shown, or those of clients. What is damaged is passed over and
- * said. Runs on the scheduler's threads, one step after the other.
+ * Scans a partition for recovery, from an offset to the end that it has when the scan is created.
+ * Visits either the batches that the broker built or those of clients. Damaged ranges are skipped
+ * and reported. Runs sequentially on the scheduler's threads.
  */
 public final class LogScan implements LogCursor.Reader {
     private static final int STEP_BYTES = 256 * 1024;
@@ -40,18 +40,20 @@ public final class LogScan implements LogCursor.Reader {
     private final MessageBatches messages;
     private final RecordCursor records = new RecordCursor();
 
-    /** Whether batches of clients are shown, or the broker's. */
+    /** True to visit the batches of clients, false to visit those that the broker built. */
     private final boolean ofClients;
 
     private final long end;
     private long next;
 
-    /** Sees the records in order. */
+    /** Receives the records in offset order. */
     public interface Visitor {
         /**
-         * @param key null for none
-         * @param value null for none; borrowed
-         * @param record for its headers; borrowed
+         * Receives one record.
+         *
+         * @param key the key, or null
+         * @param value the borrowed value, or null
+         * @param record the borrowed cursor, for access to the headers
          */
         void record(
                 @Nullable String key, @Nullable ByteBuf value, RecordCursor record, long offset);
@@ -63,19 +65,21 @@ public final class LogScan implements LogCursor.Reader {
         default void endOfRead() {}
     }
 
-    /** Hears of offsets that are damaged, between the records on both sides. */
+    /** A callback for damaged offsets, called in log order between the surrounding records. */
     @FunctionalInterface
     public interface Lost {
         /**
-         * @param to one past the last
+         * Reports a damaged range.
+         *
+         * @param to the end offset (exclusive)
          */
         void range(long from, long to);
     }
 
     /**
-     * Of the batches of the broker, to the log's end.
+     * Creates a scan of the broker-built batches up to the log end offset.
      *
-     * @param done told once at the end, with what went wrong or null
+     * @param done called once at the end, with the failure or null
      */
     public LogScan(
             Partition partition,
@@ -107,7 +111,7 @@ public final class LogScan implements LogCursor.Reader {
         this.end = cursor.end();
     }
 
-    /** Of the batches of clients, and of what is visible. What is damaged is passed over. */
+    /** Creates a scan of the visible batches of clients. Damaged ranges are skipped silently. */
     public static LogScan ofClients(
             Partition partition,
             Scheduler scheduler,
@@ -118,7 +122,7 @@ public final class LogScan implements LogCursor.Reader {
                 partition, scheduler, from, visitor, (first, to) -> {}, done, Visibility.STABLE);
     }
 
-    /** Begins on the scheduler. */
+    /** Starts the scan on the scheduler. */
     public void start() {
         scheduler.execute(this::step);
     }
@@ -190,7 +194,7 @@ public final class LogScan implements LogCursor.Reader {
                 new Decompressor(UnpooledByteBufAllocator.DEFAULT, MAX_DECOMPRESSED)
                         .decompress(bytes, index);
         if (plain == null) {
-            return; // nobody can read it
+            return; // skip a batch that cannot be decompressed
         }
         try {
             records.reset(bytes, index, plain, plain.readerIndex(), plain.writerIndex());

@@ -25,10 +25,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Keeps states of a {@link StateLog} that nobody uses in a {@link StateIndex} and out of memory. A
- * state is changed only while it is in memory: who may change one pins it first. What was changed
- * is written every few seconds, together with how far the log had come, and only once the log is
- * durable up to there; so a start replays from there on.
+ * Moves unused states of a {@link StateLog} out of memory into a {@link StateIndex}. A state
+ * changes only while it is in memory, so a caller must pin it first. Changed states are written
+ * every few seconds with a checkpoint of the log offset, once the log is durable up to that offset.
+ * A restart replays the log from the checkpoint.
  *
  * @param <V> the state under one key, a {@link FoldedState}
  */
@@ -36,7 +36,10 @@ final class OffloadedStates<V> {
     private static final Logger LOG = LoggerFactory.getLogger(OffloadedStates.class);
     private static final long WAIT_NANOS = 10_000_000L;
 
-    /** Half of what tombstones stay for: an index that is older may miss one. */
+    /**
+     * The maximum age of a checkpoint: half the tombstone retention. An older index may miss a
+     * deletion.
+     */
     private static final long OLDEST_MILLIS = 12 * 3_600_000L;
 
     /** Records that a replay applies before it moves their states to the index. */
@@ -48,18 +51,18 @@ final class OffloadedStates<V> {
     private final List<Shelf> shelves = new ArrayList<>();
     private volatile boolean closed;
 
-    /** What is known of one shard. Guarded by its lock. */
+    /** The bookkeeping of one shard. Guarded by the shard's lock. */
     private static final class Shelf {
-        /** Changed since they were written last, and how they lie in the index. */
+        /** The keys changed since the last write, with their current rows in the index. */
         Map<String, StateIndex.Row> dirty = new HashMap<>();
 
-        /** Brought back and not changed. */
+        /** The keys of states that were loaded from the index and are candidates for eviction. */
         final Set<String> woken = new HashSet<>();
 
-        /** Who may change a state. */
+        /** The holder of each pinned state. */
         final Map<String, Object> pinned = new HashMap<>();
 
-        /** Gone from memory, and on their way out of the index. */
+        /** The keys removed from memory whose deletion from the index is in progress. */
         final Set<String> deleting = new HashSet<>();
 
         long writes;
@@ -84,9 +87,9 @@ final class OffloadedStates<V> {
         return shelves.get(shard.index);
     }
 
-    // What the log tells. Under the shard's lock.
+    // Notifications from the state log. The caller holds the shard's lock.
 
-    /** A state is about to change, or to go. */
+    /** Called before a state is changed or removed. */
     void changing(StateLog.Shard<V> shard, String key, @Nullable V before) {
         Map<String, StateIndex.Row> dirty = shelf(shard).dirty;
         if (!dirty.containsKey(key)) {
@@ -94,7 +97,7 @@ final class OffloadedStates<V> {
         }
     }
 
-    /** Everything is read again. */
+    /** Called when a shard's states are cleared in order to be replayed. */
     void cleared(StateLog.Shard<V> shard) {
         Shelf shelf = shelf(shard);
         shelf.dirty = new HashMap<>();
@@ -103,7 +106,9 @@ final class OffloadedStates<V> {
         shelf.writes++;
     }
 
-    /** Whether a write is under way, which {@link #begin} must not meet. */
+    /**
+     * Returns true if an index write is in progress. {@link #begin} must not be called during one.
+     */
     boolean writing(StateLog.Shard<V> shard) {
         shard.lock.lock();
         try {
@@ -113,20 +118,20 @@ final class OffloadedStates<V> {
         }
     }
 
-    // Bringing states back. May block.
+    // Loading states from the index. These methods may block.
 
     /**
-     * Begins to follow the log of a shard: what has to be in memory is brought back.
+     * Prepares the replay of a shard, and loads the states that must stay in memory.
      *
-     * @return where replay begins
+     * @return the offset at which the replay begins
      */
     long begin(StateLog.Shard<V> shard, Partition partition) throws IOException {
         StateIndex.Checkpoint at = index.checkpoint(shard.index);
         if (at == null || !fits(at, partition)) {
             if (at != null) {
                 LOG.warn(
-                        "{}: the index does not fit the log and is made anew: it is of epoch {},"
-                                + " offset {}",
+                        "Rebuilding the state index of log {}: its checkpoint (epoch {}, offset {})"
+                                + " is too old or does not match the log",
                         partition.logId(),
                         at.epoch(),
                         at.offset());
@@ -146,7 +151,10 @@ final class OffloadedStates<V> {
         return at.offset();
     }
 
-    /** Not so if power loss took what it stands on, or compaction may have taken a tombstone. */
+    /**
+     * Returns true if a checkpoint is usable. It is not if a power loss truncated the log before
+     * it, or if compaction may have removed a later tombstone.
+     */
     private boolean fits(StateIndex.Checkpoint at, Partition partition) {
         return at.topic().equals(partition.topic().id())
                 && at.offset() <= partition.logEndOffset()
@@ -154,7 +162,10 @@ final class OffloadedStates<V> {
                 && services.clock().wallMillis() - at.atMillis() < OLDEST_MILLIS;
     }
 
-    /** Shows a state, or null, under the shard's lock. */
+    /**
+     * Applies {@code look} under the shard's lock to the state of a key, or to null if there is
+     * none.
+     */
     <T extends @Nullable Object> T with(
             StateLog.Shard<V> shard, String key, Function<@Nullable V, T> look) {
         Shelf shelf = shelf(shard);
@@ -197,7 +208,7 @@ final class OffloadedStates<V> {
         return state;
     }
 
-    /** Keeps a state in memory until {@link #unpin} by the same holder. */
+    /** Keeps a state in memory until the same holder calls {@link #unpin}. */
     void pin(StateLog.Shard<V> shard, String key, Object holder) {
         with(shard, key, state -> shelf(shard).pinned.put(key, holder));
     }
@@ -212,7 +223,7 @@ final class OffloadedStates<V> {
         }
     }
 
-    /** False if the shard was read again since. */
+    /** Returns true if the holder's pin is still valid. Reloading the shard drops all pins. */
     boolean pinned(StateLog.Shard<V> shard, String key, Object holder) {
         shard.lock.lock();
         try {
@@ -222,7 +233,7 @@ final class OffloadedStates<V> {
         }
     }
 
-    /** Shows the states that want to be looked at before a time. */
+    /** Visits the states with a deadline before the given time. */
     void due(long beforeMillis, int maxPerShard, StateIndex.DeadlineVisitor visitor) {
         try {
             for (int i = 0; i < StateLog.SHARDS; i++) {
@@ -244,13 +255,13 @@ final class OffloadedStates<V> {
 
     private void failed(Exception e) {
         if (!closed) {
-            LOG.error("The index of sessions fails; they are not let out of memory", e);
+            LOG.error("Cannot access the session index; unused sessions stay in memory", e);
         }
     }
 
-    // Letting states go.
+    // Writing states to the index and evicting them.
 
-    /** States as they were when the log had come to a checkpoint. */
+    /** A snapshot of the changed states at a checkpoint. */
     private final class Picture {
         final StateLog.Shard<V> shard;
         final Map<String, StateIndex.Row> before;
@@ -294,7 +305,10 @@ final class OffloadedStates<V> {
         }
     }
 
-    /** Writes what was changed, and lets go of what nobody uses. Aside; one call at a time. */
+    /**
+     * Writes changed states to the index and evicts unused ones. Must be called outside the event
+     * loops, and not concurrently.
+     */
     void flush(StateLog.Shard<V> shard, @Nullable Partition partition) {
         Picture picture;
         shard.lock.lock();
@@ -373,7 +387,7 @@ final class OffloadedStates<V> {
             shelf.writing = false;
             shelf.deleting.clear();
             if (shelf.writes != picture.writes) {
-                return; // read again meanwhile, from what the index holds
+                return; // the shard was reloaded from the index in the meantime
             }
             Map<String, StateIndex.Row> rows = written ? picture.after : picture.before;
             rows.forEach((key, row) -> noted(shard, shelf, key, row, written));
@@ -390,7 +404,7 @@ final class OffloadedStates<V> {
     private void noted(
             StateLog.Shard<V> shard, Shelf shelf, String key, StateIndex.Row row, boolean written) {
         if (!written) {
-            shelf.dirty.put(key, row); // as before: what came since knew the picture's at best
+            shelf.dirty.put(key, row); // restore the old row, because the snapshot was not written
             return;
         }
         if (shelf.dirty.containsKey(key)) {
@@ -415,19 +429,19 @@ final class OffloadedStates<V> {
                 shard.states.remove(key);
                 shelf.woken.remove(key);
             } else if (state != null) {
-                shelf.woken.add(key); // looked at again
+                shelf.woken.add(key); // checked again at the next flush
             }
         }
-        shelf.writes++; // who reads the index now reads again
+        shelf.writes++; // makes concurrent index reads retry
     }
 
-    /** Nothing is written any more. */
+    /** Closes the index. Nothing is written afterwards. */
     void close() {
         closed = true;
         try {
             index.close();
         } catch (IOException e) {
-            LOG.warn("The index of sessions did not close well", e);
+            LOG.warn("Failed to close the session index", e);
         }
     }
 }

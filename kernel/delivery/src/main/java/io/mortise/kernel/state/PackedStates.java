@@ -24,7 +24,7 @@ import java.util.PriorityQueue;
 final class PackedStates {
     private static final int MIN_CAPACITY = 16;
 
-    // Layout of an entry: these two fields, then the key, then the state.
+    // The layout of an entry: the deadline, the key length, the key and the state.
     private static final int DEADLINE = 0;
     private static final int KEY_LENGTH = 8;
     private static final int KEY = 12;
@@ -36,7 +36,7 @@ final class PackedStates {
 
     private int size;
 
-    /** No entry has an earlier deadline. */
+    /** A lower bound for the deadlines of all entries. */
     private long earliestDeadlineMillis = Long.MAX_VALUE;
 
     int size() {
@@ -96,7 +96,9 @@ final class PackedStates {
         return entries;
     }
 
-    /** Visits at most {@code max} entries with a deadline before a time: the earliest ones. */
+    /**
+     * Visits the entries with the earliest deadlines before the given time, at most {@code max}.
+     */
     void due(long beforeMillis, int max, StateIndex.DeadlineVisitor visitor) {
         if (earliestDeadlineMillis >= beforeMillis) {
             return;
@@ -132,7 +134,10 @@ final class PackedStates {
         return KEY + ByteBuffer.wrap(entry).getInt(KEY_LENGTH);
     }
 
-    /** The low bits of the hash chose the shard, so they are the same for all keys. */
+    /**
+     * Hashes a key. The low bits are dropped, because they select the shard and are equal for all
+     * keys.
+     */
     private static int hash(byte[] key) {
         return Murmur2.hash(key, 0, key.length) >>> Integer.numberOfTrailingZeros(StateLog.SHARDS);
     }
@@ -167,7 +172,7 @@ final class PackedStates {
         hashes[slot] = hash;
     }
 
-    /** Empties a slot, and moves up the entries that could no longer be found behind the gap. */
+    /** Empties a slot, and moves back the entries that the gap would make unreachable. */
     private void vacate(int slot) {
         int gap = slot;
         for (int next = wrap(gap + 1); slots[next] != null; next = wrap(next + 1)) {

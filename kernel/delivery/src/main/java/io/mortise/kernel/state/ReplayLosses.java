@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What cannot be vouched for after a replay of one shard: states that lack a change, and after
- * damaged offsets all that are known from before them only. One thread at a time.
+ * Tracks the states that a replay of one shard could not restore reliably: states with a missing
+ * change, and states that were last written before a damaged range. Not thread-safe.
  */
 final class ReplayLosses {
     private static final int NAMED = 10;
@@ -26,13 +26,16 @@ final class ReplayLosses {
     private final Set<String> lost = new HashSet<>();
     private @Nullable Refusal unreadable;
 
-    /** A range was passed over; what was known before may have changed there. */
+    /** Records a damaged range. Any of the {@code known} states may have changed within it. */
     void range(long from, long to, Collection<String> known) {
         ranges.add("offsets " + from + " to " + (to - 1) + " are damaged; ");
         doubtful.addAll(known);
     }
 
-    /** A record was applied behind the one before it, or says all there is to say. */
+    /**
+     * Records that a state is intact, because a snapshot or the next consecutive change was
+     * applied.
+     */
     void sound(String key) {
         if (!lost.isEmpty()) {
             lost.remove(key);
@@ -42,31 +45,33 @@ final class ReplayLosses {
         }
     }
 
-    /** A change was found, but not the one before it. */
+    /** Records that a change was found whose predecessor is missing. */
     void missing(String key) {
         lost.add(key);
         doubtful.remove(key);
     }
 
-    /** A record is of another format. */
+    /** Records that the log contains a record in an unsupported format. */
     void foreign(String log, int firstByte) {
         if (unreadable == null) {
             String found =
-                    firstByte < StateRecords.FORMAT ? "1" : "a later one (" + firstByte + ")";
+                    firstByte < StateRecords.FORMAT
+                            ? "1"
+                            : "unknown (format byte " + firstByte + ")";
             unreadable =
                     new Refusal(
                             Reason.STORAGE_FAILED,
                             log
                                     + " holds records of format "
                                     + found
-                                    + ", this version of Mortise understands "
+                                    + ", but this version of Mortise understands "
                                     + StateRecords.VERSION
-                                    + ": begin with a new data directory, or run the version that"
+                                    + ": start with a new data directory, or run the version that"
                                     + " wrote it");
         }
     }
 
-    /** Why the shard cannot be read at all, or null. */
+    /** Returns the reason why the shard cannot be read at all, or null. */
     @Nullable Refusal unreadable() {
         return unreadable;
     }
@@ -75,25 +80,25 @@ final class ReplayLosses {
         return !ranges.isEmpty() || !lost.isEmpty();
     }
 
-    /** States that are there, and may lack what the damaged offsets held. */
+    /** Returns the number of states that exist but may lack changes from the damaged ranges. */
     int doubtful() {
         return doubtful.size();
     }
 
-    /** States of which a part is missing; they are not there any more. */
+    /** Returns the keys of the states that were dropped because a change is missing. */
     Collection<String> lost() {
         return lost;
     }
 
-    /** In plain words. */
+    /** Returns a description of the losses for the broker's log. */
     String describe() {
         return String.join("", ranges)
                 + lost.size()
-                + " states lack a part and are dropped"
+                + " states are incomplete and were dropped"
                 + named(lost)
                 + ", "
                 + doubtful.size()
-                + " are as they were before and may lack a change"
+                + " were restored from before the damage and may lack later changes"
                 + named(doubtful);
     }
 

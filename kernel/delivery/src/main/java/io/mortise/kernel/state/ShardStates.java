@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.List;
 
-/** What the events of a {@link StateLog} make of the states in memory, replayed or new. */
+/** Applies the replayed or newly appended events of a {@link StateLog} to the states in memory. */
 final class ShardStates<V> {
-    /** A larger whole state is encoded again, since it may be in an older and longer format. */
+    /**
+     * A snapshot above this size is re-encoded, because it may be in an older and longer format.
+     */
     private static final int SMALL_BYTES = 192;
 
     private final StateCodec<V> codec;
@@ -37,7 +39,10 @@ final class ShardStates<V> {
         return state;
     }
 
-    /** Packs a state that was written whole and is not in use, unless an index takes those. */
+    /**
+     * Packs an unused state that has no changes since its snapshot, unless an index stores unused
+     * states.
+     */
     void packIfUnused(Shard<V> shard, String key) {
         V state = shard.states.get(key);
         if (state != null && isPackable(state)) {
@@ -65,10 +70,10 @@ final class ShardStates<V> {
     }
 
     /**
-     * Changes a state. The caller holds the shard's lock.
+     * Applies an event to a state. The caller holds the shard's lock.
      *
-     * @param slot of a change; -1 for a whole state or a deletion
-     * @param offset of the event's record
+     * @param slot the slot of a change, or -1 for a snapshot or a deletion
+     * @param offset the offset of the event's record
      */
     void apply(
             Shard<V> shard,
@@ -115,7 +120,7 @@ final class ShardStates<V> {
         }
     }
 
-    /** Takes a state away, under the shard's lock, which is held. */
+    /** Removes a state. The caller holds the shard's lock. */
     void remove(Shard<V> shard, String key) {
         unpack(shard, key);
         if (sleeping != null) {
@@ -132,7 +137,7 @@ final class ShardStates<V> {
         }
     }
 
-    /** Takes all of a shard away. */
+    /** Removes all states of a shard. */
     void clear(Shard<V> shard) {
         shard.lock.lock();
         try {

@@ -19,14 +19,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One loop's events for one shard. They become records, get their place and change the state at the
- * end of a turn, in one go under the shard's lock: what a record says depends on the state before
- * it. What a full partition refuses waits here, in order. Used on that loop.
+ * Buffers one event loop's events for one shard. At the end of a loop iteration they are encoded,
+ * appended and applied in one step under the shard's lock, because a record's content depends on
+ * the preceding state. Under backpressure, events wait here in order. Confined to that event loop.
  */
 final class ShardWriter<V> {
     private static final int BATCH_EVENTS = 256;
 
-    /** Small, because {@link StateRead} reads a whole batch for one record. */
+    /**
+     * The batch size limit. It is small because {@link StateRead} reads a whole batch for one
+     * record.
+     */
     private static final int BATCH_BYTES = 32 * 1024;
 
     private final StateLog<V> log;
@@ -37,8 +40,8 @@ final class ShardWriter<V> {
     private boolean dirty;
     private boolean blocked;
 
-    /** One event; a null one deletes. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** One event. Null bytes delete the key. */
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     record Event(String key, byte @Nullable [] bytes, @Nullable PublishCallback callback) {
         int size() {
             return key.length() + (bytes == null ? 0 : bytes.length);
@@ -51,17 +54,17 @@ final class ShardWriter<V> {
         this.turn = turn;
     }
 
-    /** Whether events wait for room. */
+    /** Returns true if events are waiting because of backpressure. */
     boolean blocked() {
         return blocked;
     }
 
-    /** Runs {@code task} once on the loop when nothing waits any more. */
+    /** Runs {@code task} once on the event loop when no event is waiting any more. */
     void whenOpen(Runnable task) {
         whenOpen.add(task);
     }
 
-    /** Appends an event; takes {@code bytes}. */
+    /** Appends an event, and takes ownership of {@code bytes}. */
     void append(String key, byte @Nullable [] bytes, @Nullable PublishCallback callback) {
         waiting.add(new Event(key, bytes, callback));
         if (!dirty) {
@@ -96,8 +99,8 @@ final class ShardWriter<V> {
     }
 
     /**
-     * As many as one batch takes. Records of whole states are made from the state before; so two of
-     * a key go in turn.
+     * Returns the events for the next batch. A snapshot record is computed from the preceding
+     * state, so a batch that contains one has at most one event for each key.
      */
     private List<Event> next() {
         List<Event> events = new ArrayList<>();

@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Makes records of the events of a {@link StateLog} and gives them their place in its topic. */
+/** Encodes the events of a {@link StateLog} as records and appends them to its topic. */
 final class StateAppends<V> {
-    /** An epoch that no log has: appends are refused while states are being read. */
+    /** An epoch that no log has. It makes appends fail while the states are being loaded. */
     private static final int NO_EPOCH = Integer.MAX_VALUE;
 
     private final StateLog<V> log;
@@ -33,7 +33,10 @@ final class StateAppends<V> {
     private final Consumer<Shard<V>> fenced;
 
     /**
-     * @param fenced told when the log of a shard is another one than its states were read from
+     * Creates the appender.
+     *
+     * @param fenced called when a shard's leader epoch differs from the one under which its states
+     *     were loaded
      */
     StateAppends(
             StateLog<V> log,
@@ -47,9 +50,9 @@ final class StateAppends<V> {
     }
 
     /**
-     * Gives events their place, and applies them. Under the shard's lock, which is held.
+     * Appends events and applies them. The caller holds the shard's lock.
      *
-     * @param callback told when they are durable; null: nobody waits
+     * @param callback called when the events are durable; may be null
      */
     AppendResult append(
             Shard<V> shard,
@@ -105,7 +108,7 @@ final class StateAppends<V> {
         }
         int count = before.getOrDefault(key, 0);
         if (state == null && count == 0 && !codec.begins(given)) {
-            return null; // of something that is gone
+            return null; // a change of a state that no longer exists
         }
         before.put(key, count + 1);
         long number = (folded == null ? 0 : folded.number) + count + 1;
@@ -118,7 +121,7 @@ final class StateAppends<V> {
         return new StateRecords(Unpooled.buffer(512), log.services().clock().wallMillis());
     }
 
-    /** Gives records their place; no state changes. */
+    /** Appends records without changing any state. */
     AppendResult append(
             Shard<V> shard,
             StateRecords records,
@@ -135,7 +138,11 @@ final class StateAppends<V> {
             return AppendResult.refused(
                     new Refusal(
                             Reason.NOT_LEADER,
-                            "shard " + shard.index + " of " + log.name() + " has no leader here"));
+                            "shard "
+                                    + shard.index
+                                    + " of "
+                                    + log.name()
+                                    + " is not open or is not led by this node"));
         }
         AppendResult result =
                 partition.append(

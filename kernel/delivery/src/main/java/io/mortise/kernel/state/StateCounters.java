@@ -6,18 +6,18 @@ package io.mortise.kernel.state;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.plugin.Metrics.Counter;
 
-/** What the logs of small state count together. */
+/** The metrics shared by all state logs. */
 public final class StateCounters {
-    /** Records that were read to make memory of them. */
+    /** Counts the records that were replayed to rebuild states. */
     final Counter replayed;
 
-    /** States of a damaged log that cannot be told any more. */
+    /** Counts the states that were lost because a log is damaged. */
     final Counter lostStates;
 
-    /** States of a damaged log that may lack a change. */
+    /** Counts the states that may lack a change because a log is damaged. */
     final Counter doubtfulStates;
 
-    /** Registers them. */
+    /** Registers the counters. */
     public StateCounters(Metrics metrics) {
         replayed =
                 metrics.counter(

@@ -21,9 +21,9 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 
 /**
- * States of a {@link StateLog} in ordered keys, as they were when the log had come to a checkpoint:
- * made anew from the log whenever in doubt. Each key begins with the shard 1 and a kind 1. Any
- * thread; everything may block.
+ * Stores the states of a {@link StateLog} as of a checkpoint in an ordered key-value store. The
+ * index is rebuilt from the log whenever its validity is in doubt. Each key begins with one byte
+ * for the shard and one for the entry type. Thread-safe; all methods may block.
  */
 public final class StateIndex {
     private static final int FORMAT = 2;
@@ -38,41 +38,42 @@ public final class StateIndex {
 
     private final KeyValueSpace space;
 
-    /** Closes {@code space} with itself. */
+    /** Creates an index that owns {@code space} and closes it when it is closed. */
     public StateIndex(KeyValueSpace space) {
         this.space = space;
     }
 
     /**
-     * How far the states of a shard follow their log.
+     * The log position that the indexed states of a shard correspond to.
      *
-     * @param epoch that the log was led under
-     * @param atMillis when that was
-     * @param tallies sums over the states, as {@link StateCodec#tally} makes them
+     * @param epoch the leader epoch of the log
+     * @param atMillis the wall-clock time of the checkpoint
+     * @param tallies the sums over the states, as computed by {@link StateCodec#tally}
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     record Checkpoint(TopicId topic, int epoch, long offset, long atMillis, long[] tallies) {}
 
     /**
-     * How a state lies here.
+     * The index metadata of one state.
      *
-     * @param there whether it does at all
-     * @param awake whether it is wanted in memory
-     * @param deadlineMillis when it wants to be looked at; {@link Long#MAX_VALUE} for never
+     * @param there true if the index contains the state
+     * @param awake true if the state must be kept in memory
+     * @param deadlineMillis the time at which the state needs attention, or {@link Long#MAX_VALUE}
+     *     for never
      */
     record Row(boolean there, boolean awake, long deadlineMillis) {
         static final Row ABSENT = new Row(false, false, Long.MAX_VALUE);
     }
 
     /**
-     * A state as it is read.
+     * A serialized state that was read from the index.
      *
-     * @param nextSlot of its changes in the log
+     * @param nextSlot the slot of the state's next change in the log
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     record Found(Row row, int nextSlot, byte[] state) {}
 
-    /** Null if nothing that this version understands is known of the shard. */
+    /** Returns the checkpoint of a shard, or null if there is none in a supported format. */
     @Nullable Checkpoint checkpoint(int shard) throws IOException {
         byte[] bytes = space.get(key(shard, CHECKPOINT, NOTHING));
         if (bytes == null || bytes.length != CHECKPOINT_BYTES) {
@@ -104,7 +105,7 @@ public final class StateIndex {
         return new Found(row, nextSlot, state);
     }
 
-    /** Keys of the states that are wanted in memory. */
+    /** Returns the keys of the states that must be kept in memory. */
     List<String> awake(int shard) throws IOException {
         List<String> names = new ArrayList<>();
         try (var snapshot = space.snapshot();
@@ -129,12 +130,12 @@ public final class StateIndex {
         }
     }
 
-    /** Sees deadlines. */
+    /** Receives the deadlines of states. */
     public interface DeadlineVisitor {
         void deadline(String name, long atMillis);
     }
 
-    /** Visits at most {@code max} states with a deadline before a time: the earliest ones. */
+    /** Visits the states with the earliest deadlines before the given time, at most {@code max}. */
     void due(int shard, long beforeMillis, int max, DeadlineVisitor visitor) throws IOException {
         byte[] to = key(shard, DEADLINE, bytes(beforeMillis));
         try (var snapshot = space.snapshot();
@@ -146,7 +147,7 @@ public final class StateIndex {
         }
     }
 
-    /** Forgets a shard. */
+    /** Deletes all entries of a shard. */
     void clear(int shard) throws IOException {
         space.write(
                 new KeyValueBatch()
@@ -157,7 +158,7 @@ public final class StateIndex {
         space.close();
     }
 
-    /** Changes that are made together. One thread. */
+    /** A set of changes that is written atomically. Not thread-safe. */
     final class Changes {
         private final KeyValueBatch batch = new KeyValueBatch();
         private final int shard;
@@ -202,7 +203,7 @@ public final class StateIndex {
             return key(shard, DEADLINE, out.putLong(row.deadlineMillis()).put(key).array());
         }
 
-        /** All of it, and how far the log has come with it. */
+        /** Writes all changes together with their checkpoint. */
         void write(Checkpoint at) throws IOException {
             UUID topic = at.topic().uuid();
             ByteBuffer out = ByteBuffer.allocate(CHECKPOINT_BYTES).putInt(FORMAT);

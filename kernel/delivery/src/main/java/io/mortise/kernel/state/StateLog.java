@@ -38,21 +38,22 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Small authoritative state under keys: an internal topic with one partition per shard holds its
- * events, always on DISK, and memory holds what they add up to. Replay at start. The topic is
- * compacted by key: a record is a whole state, which says all, or a change in a slot of its own
- * ({@link FoldedState}), which the next whole state makes void. Any thread.
+ * A durable key-value store for small, authoritative state. An internal topic with one partition
+ * for each shard stores the events, always with DISK durability. The resulting states are kept in
+ * memory and rebuilt by replay at startup. The topic is compacted by key: a record is either a
+ * snapshot of a whole state, or a change in its own slot ({@link FoldedState}) that the next
+ * snapshot supersedes. Thread-safe.
  *
  * @param <V> the state under one key, guarded by its shard's lock
  */
 public final class StateLog<V> {
-    /** How many shards there are; never changes. */
+    /** The number of shards. It must never change. */
     public static final int SHARDS = 16;
 
-    /** How many sums a codec may keep over its states. */
+    /** The number of sums that a codec may maintain over its states. */
     public static final int TALLIES = 3;
 
-    /** Bounds the work that is started at once when many deadlines fall together. */
+    /** Limits the work that is started at once when many deadlines coincide. */
     private static final int MAX_DUE_PER_SHARD = 4096;
 
     private final String name;
@@ -65,9 +66,9 @@ public final class StateLog<V> {
     private final List<Shard<V>> shards = new ArrayList<>();
     private volatile @Nullable Topic topic;
 
-    /** One shard: its lock, and under it the state. */
+    /** One shard: a lock and the states that it guards. */
     public static final class Shard<V> {
-        /** From 0. */
+        /** The zero-based shard number. */
         public final int index;
 
         /** Guards the states. */
@@ -79,19 +80,21 @@ public final class StateLog<V> {
         /** The unused states, if there is no index for them. */
         final PackedStates packed = new PackedStates();
 
-        /** Sums over its states, sleeping ones too. */
+        /** The sums over the shard's states, including those offloaded to the index. */
         final long[] tallies = new long[TALLIES];
 
-        /** Keys whose changes are to be written whole. */
+        /** The keys for which a snapshot is due. */
         final Set<String> unfolded = new LinkedHashSet<>();
 
         /** Keys whose states may be deleted after a while. */
         final ArrayDeque<String> fading = new ArrayDeque<>();
 
-        /** Where the log ended when the states changed last. */
+        /** The log end offset at the last change of the states. */
         long end;
 
-        /** Epoch that the states were read under, or -1 while they are being read. */
+        /**
+         * The leader epoch under which the states were loaded, or -1 while they are being loaded.
+         */
         int epoch = -1;
 
         Shard(int index) {
@@ -100,7 +103,9 @@ public final class StateLog<V> {
     }
 
     /**
-     * @param name of the internal topic
+     * Creates a state log that keeps all states in memory.
+     *
+     * @param name the name of the internal topic
      */
     public StateLog(
             String name, StateCodec<V> codec, DeliveryServices services, StateCounters counters) {
@@ -108,7 +113,9 @@ public final class StateLog<V> {
     }
 
     /**
-     * @param index where states that nobody uses are kept; null: in memory
+     * Creates a state log.
+     *
+     * @param index stores unused states, or null to keep them in memory
      */
     public StateLog(
             String name,
@@ -129,60 +136,62 @@ public final class StateLog<V> {
         }
     }
 
-    /** The key of what a tenant names {@code id}. */
+    /** Returns the state key for a tenant's {@code id}. */
     public static String key(TenantId tenant, String id) {
         return tenant.name() + "/" + id;
     }
 
-    /** What the tenant names a key's state. */
+    /** Returns the id within a state key, without the tenant. */
     public static String id(String key) {
         return key.substring(key.indexOf('/') + 1);
     }
 
-    /** What the broker lends. */
+    /** Returns the broker services that this log uses. */
     public DeliveryServices services() {
         return services;
     }
 
-    /** Of the internal topic. */
+    /** Returns the name of the internal topic. */
     String name() {
         return name;
     }
 
-    /** The shard of a key. */
+    /** Returns the shard of a key. */
     public Shard<V> shard(String key) {
         byte[] bytes = key.getBytes(UTF_8);
         return shards.get(Murmur2.partition(bytes, 0, bytes.length, SHARDS));
     }
 
-    /** Appends events on the loop of a turn. */
+    /** Returns the writer that appends events on the event loop of {@code turn}. */
     public StateWriter<V> writer(LoopTurn turn) {
         return turn.attachment(this, () -> new StateWriter<>(this, turn));
     }
 
-    /** All shards, in order. */
+    /** Returns all shards in index order. */
     public List<Shard<V>> shards() {
         return shards;
     }
 
-    /** Whether this node leads a shard: otherwise its states are on another one. */
+    /** Returns true if this node leads the shard. Otherwise its states are on another node. */
     boolean leads(Shard<V> shard) {
         Topic known = topic;
         return known == null || known.ledHere(shard.index);
     }
 
-    /** The same for the shard of a key. */
+    /** Returns true if this node leads the shard of a key. */
     public boolean leads(String key) {
         return leads(shard(key));
     }
 
-    /** The log of a shard that this node leads, while it is open. */
+    /** Returns the partition of a shard, or null unless this node leads it and it is open. */
     @Nullable Partition partition(Shard<V> shard) {
         Topic known = topic;
         return known == null ? null : known.partition(shard.index);
     }
 
-    /** Finds or creates the topic and replays it; the stage completes when all state is there. */
+    /**
+     * Finds or creates the topic and replays it. The stage completes when all states are loaded.
+     */
     public CompletionStage<Void> open() {
         Topic found = services.topics().find(TenantId.DEFAULT, name);
         CompletionStage<Topic> ready =
@@ -217,20 +226,20 @@ public final class StateLog<V> {
         replay.reload(shard);
     }
 
-    /** Has hooks told when a shard has to be read again, and when it was. */
+    /** Sets the callbacks that run before and after a shard is reloaded. */
     public void onReload(Consumer<Shard<V>> before, Consumer<Shard<V>> after) {
         replay.onReload(before, after);
     }
 
-    /** Whether an event says all there is to say. */
+    /** Returns true if the event is a snapshot or a deletion. */
     boolean whole(ShardWriter.Event event) {
         return event.bytes() == null || codec.whole(Unpooled.wrappedBuffer(event.bytes()));
     }
 
     /**
-     * Gives events their place, and applies them.
+     * Appends events and applies them.
      *
-     * @param callback told when they are durable; null: nobody waits
+     * @param callback called when the events are durable; may be null
      */
     AppendResult append(
             Shard<V> shard,
@@ -250,13 +259,13 @@ public final class StateLog<V> {
     }
 
     /**
-     * Appends the event that follows from a state, with no other one in between. For states that
-     * are all in memory.
+     * Atomically computes an event from the state of a key and appends it. Only for logs that keep
+     * all states in memory.
      *
-     * @param next shown the state, null if there is none, under its shard's lock; answers the
-     *     event, null to delete, or throws what its caller is to get
-     * @param callback told when it is durable, on {@code executor}
-     * @return null if it has its place
+     * @param next called under the shard's lock with the state, or null if there is none; returns
+     *     the event, or null to delete the key. Its exceptions propagate to the caller.
+     * @param callback called on {@code executor} when the event is durable
+     * @return null if the event was appended, otherwise the refusal
      */
     public @Nullable Refusal change(
             String key,
@@ -282,10 +291,11 @@ public final class StateLog<V> {
 
     private Refusal beingRead(Shard<V> shard) {
         return new Refusal(
-                Reason.NOT_READY, "shard " + shard.index + " of " + name + " is being read");
+                Reason.NOT_READY,
+                "shard " + shard.index + " of " + name + " is being loaded; retry later");
     }
 
-    /** Runs {@code task} once when what was refused as BUSY is worth another try. */
+    /** Runs {@code task} once when an append that was refused as BUSY can be retried. */
     public void onCapacity(String key, Executor executor, Runnable task) {
         onCapacity(shard(key), executor, task);
     }
@@ -299,12 +309,15 @@ public final class StateLog<V> {
         }
     }
 
-    /** Writes whole what is due, and deletes what has faded. What is refused is due later. */
+    /**
+     * Writes the snapshots that are due, and deletes obsolete states. A later call retries refused
+     * appends.
+     */
     public void tidy() {
         long now = services.clock().wallMillis();
         for (Shard<V> shard : shards) {
             while (tidy(shard, now)) {
-                Thread.yield(); // the shard's lock is free for the event loops between two batches
+                Thread.yield(); // lets event loops take the shard's lock between batches
             }
         }
     }
@@ -322,7 +335,7 @@ public final class StateLog<V> {
         }
     }
 
-    /** Reads the whole state that {@link StateCodec#located} reported at an offset. */
+    /** Reads the snapshot that {@link StateCodec#located} reported at an offset. */
     public void read(String key, long offset, StateRead.Callback callback) {
         Shard<V> shard = shard(key);
         Partition partition = partition(shard);
@@ -333,12 +346,12 @@ public final class StateLog<V> {
         }
     }
 
-    /** Whether the states under a key are all there. */
+    /** Returns true if the shard of a key is completely loaded. */
     public boolean readable(String key) {
         return readable(shard(key));
     }
 
-    /** Whether all states of this node are there. */
+    /** Returns true if all shards that this node leads are completely loaded. */
     public boolean readable() {
         return shards.stream().filter(this::leads).allMatch(this::readable);
     }
@@ -352,12 +365,15 @@ public final class StateLog<V> {
         }
     }
 
-    /** Whether states that nobody uses are not in memory. */
+    /** Returns true if unused states are offloaded to an index. */
     public boolean sleeps() {
         return sleeping != null;
     }
 
-    /** Shows a state, or null, under its shard's lock. May block where states sleep. */
+    /**
+     * Applies {@code look} under the shard's lock to the state of a key, or to null if there is
+     * none. May block if states are offloaded.
+     */
     public <T extends @Nullable Object> T with(String key, Function<@Nullable V, T> look) {
         return sleeping == null ? withPinned(key, look) : sleeping.with(shard(key), key, look);
     }
@@ -379,26 +395,29 @@ public final class StateLog<V> {
         return packed == null ? state : codec.decode(key, packed);
     }
 
-    /** Has a state in memory until {@link #unpin} by the same holder. May block likewise. */
+    /**
+     * Keeps a state in memory until the same holder calls {@link #unpin}. May block if states are
+     * offloaded.
+     */
     public void pin(String key, Object holder) {
         if (sleeping != null) {
             sleeping.pin(shard(key), key, holder);
         }
     }
 
-    /** Whether a state is in memory for its holder: not if the shard was read again. */
+    /** Returns true if the holder's pin is still valid. Reloading the shard drops all pins. */
     public boolean pinned(String key, Object holder) {
         return sleeping == null || sleeping.pinned(shard(key), key, holder);
     }
 
-    /** Ends {@link #pin}. */
+    /** Releases a pin made by {@link #pin}. */
     public void unpin(String key, Object holder) {
         if (sleeping != null) {
             sleeping.unpin(shard(key), key, holder);
         }
     }
 
-    /** Writes what was changed, and lets states sleep. May block. */
+    /** Writes changed states to the index and evicts unused ones. May block. */
     public void flush() {
         if (sleeping != null) {
             for (Shard<V> shard : shards) {
@@ -407,7 +426,10 @@ public final class StateLog<V> {
         }
     }
 
-    /** Shows the keys of all states, sleeping ones too; some twice. May block. */
+    /**
+     * Visits the keys of all states, including offloaded ones. A key may be visited twice. May
+     * block.
+     */
     public void eachKey(Consumer<String> visitor) {
         for (Shard<V> shard : shards) {
             List<String> awake = new ArrayList<>();
@@ -417,10 +439,10 @@ public final class StateLog<V> {
     }
 
     /**
-     * Visits all states, packed and indexed ones too; some twice. The visitor may be called under a
-     * shard's lock, so it must be quick. May block.
+     * Visits all states, including packed and offloaded ones. A state may be visited twice. The
+     * visitor may be called under a shard's lock, so it must be fast. May block.
      *
-     * @return false if states may have been missed because their shard was being read again
+     * @return false if states may have been missed because their shard was being reloaded
      */
     public boolean eachState(BiConsumer<String, V> visitor) {
         boolean complete = true;
@@ -480,14 +502,17 @@ public final class StateLog<V> {
         }
     }
 
-    /** Nothing sleeps or wakes any more. */
+    /** Closes the index, if there is one. States can no longer be offloaded or loaded from it. */
     public void close() {
         if (sleeping != null) {
             sleeping.close();
         }
     }
 
-    /** One of the sums of {@link StateCodec#tally} over all states, sleeping ones too. */
+    /**
+     * Returns one of the sums of {@link StateCodec#tally} over all states, including offloaded
+     * ones.
+     */
     public long tally(int which) {
         long sum = 0;
         for (Shard<V> shard : shards) {
@@ -501,7 +526,7 @@ public final class StateLog<V> {
         return sum;
     }
 
-    /** How many states are in memory. */
+    /** Returns the number of states in memory, including packed ones. */
     public int inMemory() {
         int count = 0;
         for (Shard<V> shard : shards) {

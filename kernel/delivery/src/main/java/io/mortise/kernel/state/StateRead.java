@@ -20,7 +20,7 @@ import io.netty.buffer.ByteBufUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one whole state back from the log of its shard, for states that are not kept in memory. See
+ * Reads one snapshot back from the log of its shard, for states that are not kept in memory. See
  * {@link StateCodec#located}.
  */
 public final class StateRead implements LogCursor.Reader {
@@ -28,9 +28,11 @@ public final class StateRead implements LogCursor.Reader {
     @FunctionalInterface
     public interface Callback {
         /**
+         * Called when the read has completed.
+         *
          * @param state a copy of the state; null if the read failed, or if the record is damaged or
          *     was removed by compaction
-         * @param failure not null if the log cannot be read now
+         * @param failure the cause if the log cannot be read now, otherwise null
          */
         void completed(byte @Nullable [] state, @Nullable Refusal failure);
     }

@@ -12,15 +12,18 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How states and their changes lie in the records of a {@link StateLog}. A whole state: the key
- * itself, and format 1, state. A change: the key, U+0000 and the slot in decimal digits, and format
- * 1, number 8, change. A null value deletes either.
+ * The record format of a {@link StateLog}. A snapshot has the state's key, and a value of one
+ * format byte followed by the state. A change has a key made of the state's key, U+0000 and the
+ * slot in decimal digits, and a value of one format byte, an 8-byte change number and the change. A
+ * null value deletes either kind of record.
  */
 public final class StateRecords {
-    /** Larger than every kind of event, which is what records of format 1 begin with. */
+    /**
+     * The format byte. It is greater than every event type, with which records of format 1 begin.
+     */
     static final byte FORMAT = 0x42;
 
-    /** What {@link #FORMAT} stands for. */
+    /** The format version that {@link #FORMAT} denotes. */
     static final int VERSION = 2;
 
     private static final int CHANGE_HEADER = 1 + Long.BYTES;
@@ -36,13 +39,13 @@ public final class StateRecords {
         builder.begin(out);
     }
 
-    /** Of a change, the name of what it changes; of a whole state its own. */
+    /** Returns the key of the state that a snapshot or change record belongs to. */
     static String name(String key) {
         int zero = key.indexOf('\0');
         return zero < 0 ? key : key.substring(0, zero);
     }
 
-    /** Slot of a change; -1 of a whole state. */
+    /** Returns the slot of a change record, or -1 for a snapshot. */
     static int slot(String key) {
         int zero = key.indexOf('\0');
         return zero < 0 ? -1 : Integer.parseInt(key, zero + 1, key.length(), 10);
@@ -73,7 +76,7 @@ public final class StateRecords {
         return builder.sizeBytes();
     }
 
-    /** Appends a state. */
+    /** Appends a snapshot. */
     void whole(String name, ByteBuf state) {
         append(name, Unpooled.wrappedBuffer(new byte[] {FORMAT}), state);
     }
@@ -88,13 +91,13 @@ public final class StateRecords {
         append(key, Unpooled.wrappedBuffer(header, body.slice()));
     }
 
-    /** Appends tombstones. */
+    /** Appends tombstones for a state's snapshot and its changes. */
     void delete(String name, int slots) {
         append(name, null);
         deleteChanges(name, slots);
     }
 
-    /** Appends tombstones of changes. */
+    /** Appends tombstones for the first {@code slots} change slots of a state. */
     void deleteChanges(String name, int slots) {
         for (int i = 0; i < slots; i++) {
             append(name + '\0' + i, null);
@@ -106,7 +109,7 @@ public final class StateRecords {
         builder.append(nowMillis, bytes, 0, bytes.length, value, Unpooled.EMPTY_BUFFER, 0);
     }
 
-    /** Ends the batch. */
+    /** Finishes the batch and returns its buffer. */
     ByteBuf finish() {
         builder.finish();
         return out;

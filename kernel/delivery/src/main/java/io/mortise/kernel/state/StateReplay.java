@@ -26,15 +26,18 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Reads the states of a {@link StateLog} from its topic, at the start and when a log failed. */
+/** Loads the states of a {@link StateLog} from its topic, at startup and after a log has failed. */
 final class StateReplay<V> {
     private static final Logger LOG = LoggerFactory.getLogger(StateReplay.class);
     private static final long RETRY_NANOS = 20_000_000L;
 
-    /** More would keep the JIT compiler and the health route from the cores of a small machine. */
+    /**
+     * The number of shards replayed concurrently. More would starve the JIT compiler and the health
+     * endpoint on a small machine.
+     */
     private static final int CONCURRENT_SHARDS = 2;
 
-    /** Until a shard is read again whose disk has failed. */
+    /** The delay before a failed reload of a shard is retried. */
     private static final long PATIENCE_NANOS = 2_000_000_000L;
 
     private final StateLog<V> log;
@@ -63,7 +66,7 @@ final class StateReplay<V> {
         this.appends = appends;
     }
 
-    /** Completes when all shards are loaded. */
+    /** Loads all shards. The future completes when they are loaded. */
     CompletableFuture<Void> loadAll() {
         CompletableFuture<?>[] lanes = new CompletableFuture<?>[CONCURRENT_SHARDS];
         Arrays.fill(lanes, CompletableFuture.completedFuture(null));
@@ -74,7 +77,10 @@ final class StateReplay<V> {
         return CompletableFuture.allOf(lanes);
     }
 
-    /** Completes when all states of the shard are there; if another node leads it, without any. */
+    /**
+     * Loads the states of a shard. If another node leads it, the future completes without loading
+     * any.
+     */
     private CompletableFuture<Void> load(Shard<V> shard) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (sleeping == null) {
@@ -102,7 +108,11 @@ final class StateReplay<V> {
                             ? partition.logStartOffset()
                             : sleeping.begin(shard, partition);
         } catch (IOException | UncheckedIOException | IllegalStateException e) {
-            LOG.error("The index of shard {} of {} cannot be read", shard.index, log.name(), e);
+            LOG.error(
+                    "Cannot load shard {} of {}: its state index is unreadable",
+                    shard.index,
+                    log.name(),
+                    e);
             done.completeExceptionally(e);
             return;
         }
@@ -142,7 +152,11 @@ final class StateReplay<V> {
             states.clear(shard);
             services.scheduler().schedule(() -> load(shard, done), RETRY_NANOS);
         } else {
-            LOG.error("Shard {} of {} cannot be read: {}", shard.index, log.name(), refusal);
+            LOG.error(
+                    "Cannot replay shard {} of {}; its states are unavailable: {}",
+                    shard.index,
+                    log.name(),
+                    refusal);
             done.completeExceptionally(refusal.asException());
         }
     }
@@ -159,7 +173,7 @@ final class StateReplay<V> {
             counters.lostStates.add(losses.lost().size());
             counters.doubtfulStates.add(losses.doubtful());
             LOG.error(
-                    "Shard {} of {}: {}. {}",
+                    "Shard {} of {} was replayed with losses: {}. {}",
                     shard.index,
                     log.name(),
                     losses.describe(),
@@ -167,7 +181,7 @@ final class StateReplay<V> {
         }
     }
 
-    /** What lacks a part begins anew, here as in the log. */
+    /** Writes tombstones for states with a missing change, so that the log agrees with memory. */
     private void bury(Shard<V> shard, Collection<String> lost) {
         for (String key : lost) {
             StateRecords records = appends.records();
@@ -179,7 +193,8 @@ final class StateReplay<V> {
     private record Entry(String name, int slot, @Nullable ByteBuf value, long offset) {}
 
     /**
-     * Replays the records of each read, except for changes that a later whole state in it replaces.
+     * Replays the records of each read, except changes that a later snapshot in the same read
+     * supersedes.
      */
     private final class Records implements LogScan.Visitor {
         private final Shard<V> shard;
@@ -231,7 +246,8 @@ final class StateReplay<V> {
 
         private void apply(Entry entry) {
             if (sleeping != null) {
-                sleeping.with(shard, entry.name, state -> state); // it is about to change
+                // load the state before it changes
+                sleeping.with(shard, entry.name, state -> state);
             }
             shard.lock.lock();
             try {
@@ -258,7 +274,10 @@ final class StateReplay<V> {
         }
     }
 
-    /** A change is only believed behind the one before it. */
+    /**
+     * Applies a change only if it directly follows the previous one. Otherwise the state is
+     * dropped.
+     */
     private void replayChange(
             Shard<V> shard, ReplayLosses losses, String key, int slot, ByteBuf value, long offset) {
         long number = StateRecords.number(value);
@@ -280,13 +299,16 @@ final class StateReplay<V> {
     }
 
     /**
-     * The log was truncated to its durable end and reopened: the states may hold what it lost, and
-     * are read again.
+     * Reloads a shard whose log was truncated to its durable end and reopened, because the states
+     * in memory may include lost events.
      */
     void reload(Shard<V> shard) {
         shard.epoch = -1;
         states.clear(shard);
-        LOG.warn("Shard {} of {} is read again: its log failed", shard.index, log.name());
+        LOG.warn(
+                "Reloading shard {} of {} because its log failed and was reopened",
+                shard.index,
+                log.name());
         services.scheduler()
                 .execute(
                         () -> {
@@ -295,7 +317,10 @@ final class StateReplay<V> {
                         });
     }
 
-    /** Until it succeeds: who has states here would have none until the next start. */
+    /**
+     * Retries the load until it succeeds. Otherwise the shard's states would be unavailable until a
+     * restart.
+     */
     private void readAgain(Shard<V> shard) {
         load(shard)
                 .whenComplete(
@@ -310,7 +335,7 @@ final class StateReplay<V> {
                         });
     }
 
-    /** Has hooks told when a shard has to be read again, and when it was. */
+    /** Sets the callbacks that run before and after a shard is reloaded. */
     void onReload(Consumer<Shard<V>> before, Consumer<Shard<V>> after) {
         onReload = before;
         afterReload = after;

@@ -13,12 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keeps the topic of a {@link StateLog} short: what was changed much is written whole, which makes
- * the changes void, and what has faded is deleted. What is refused is due later. Under the shard's
- * lock, which the caller holds.
+ * Keeps the topic of a {@link StateLog} small. Writes snapshots of states with many changes, which
+ * supersede those changes, and deletes obsolete states. A later call retries refused appends. The
+ * caller holds the shard's lock.
  */
 final class StateTidying<V> {
-    /** Changes of a session at rest that are left in the log: the next ones take their slots. */
+    /**
+     * The maximum number of change slots of an idle state that are left in the log. Later changes
+     * reuse them.
+     */
     private static final int KEPT_SLOTS = 4;
 
     private static final int FOLD_BYTES = 256 * 1024;
@@ -34,7 +37,7 @@ final class StateTidying<V> {
         this.appends = appends;
     }
 
-    /** Writes whole what is due. */
+    /** Writes the snapshots that are due. */
     void fold(Shard<V> shard) {
         while (!shard.unfolded.isEmpty()) {
             StateRecords records = appends.records();
@@ -56,7 +59,7 @@ final class StateTidying<V> {
         }
     }
 
-    /** A state that was written whole. */
+    /** A snapshot that was written. */
     private record Whole(String key, @Nullable FoldedState state, int bytes, int slots) {
         void done() {
             if (state != null && bytes == 0) {

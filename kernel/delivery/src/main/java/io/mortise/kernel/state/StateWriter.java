@@ -14,26 +14,27 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * One loop's way into a {@link StateLog}: the events of a turn are joined per shard. State follows
- * when an event gets its place, at the end of the turn. Used on that loop.
+ * One event loop's writer for a {@link StateLog}. The events of a loop iteration are batched by
+ * shard. A state changes when its event is appended, at the end of the iteration. Confined to that
+ * event loop.
  */
 public final class StateWriter<V> {
     private final StateLog<V> log;
     private final LoopTurn turn;
     private final Map<Integer, ShardWriter<V>> writers = new HashMap<>();
 
-    /** Joins what belongs to a turn of {@code turn}'s loop. */
+    /** Creates a writer for the event loop of {@code turn}. */
     public StateWriter(StateLog<V> log, LoopTurn turn) {
         this.log = log;
         this.turn = turn;
     }
 
-    /** The loop's turn. */
+    /** Returns the end-of-iteration task queue of the event loop. */
     public LoopTurn turn() {
         return turn;
     }
 
-    /** Runs {@code then} when every event of the key has its place, or was refused. */
+    /** Runs {@code then} when every event of the key has been appended or refused. */
     public void settle(String key, Runnable then) {
         turn.run();
         ShardWriter<V> writer = writers.get(log.shard(key).index);
@@ -47,8 +48,8 @@ public final class StateWriter<V> {
     /**
      * Appends an event.
      *
-     * @param event borrowed; null deletes the key
-     * @param callback told once durable, on the loop; null: nobody waits
+     * @param event the borrowed event, or null to delete the key
+     * @param callback called on the event loop when the event is durable; may be null
      */
     public void append(String key, @Nullable ByteBuf event, @Nullable PublishCallback callback) {
         StateLog.Shard<V> shard = log.shard(key);

@@ -27,8 +27,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Hands spans to the tracer that was started last. A span that is under way holds no tracer, so a
- * plugin can go at any time. Any thread.
+ * Passes spans to the most recently registered tracer. A span in progress holds no reference to a
+ * tracer, so a tracing plugin can be unloaded at any time. Thread-safe.
  */
 public final class BrokerTracing implements Tracing {
     private final Clock clock;
@@ -39,7 +39,10 @@ public final class BrokerTracing implements Tracing {
         this.clock = clock;
     }
 
-    /** It gets the spans from now on, until the answer is closed or another one comes. */
+    /**
+     * Registers a tracer, which receives all spans until its registration is closed or another
+     * tracer is registered.
+     */
     public synchronized Registration register(Tracer tracer) {
         tracers.add(tracer);
         current = tracer;
@@ -131,7 +134,10 @@ public final class BrokerTracing implements Tracing {
         return tracer != null && tracer.samples(context.traceparent());
     }
 
-    /** A delivery begins no trace: nothing would tie it to its publish. */
+    /**
+     * Returns true if a delivery continues a sampled trace. A delivery never starts a trace,
+     * because nothing would link it to its publish.
+     */
     private boolean continues(TraceContext context) {
         return context.traceparent() != null && samples(context);
     }

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * The headers of W3C Trace Context that a message has. Names count in any case; of several with one
- * name the last, as for Kafka's instrumentation. One that is too long counts as absent.
+ * The W3C Trace Context headers of a message. Header names are case-insensitive. If a name occurs
+ * more than once, the last header is used, as in Kafka's instrumentation. A header that is too long
+ * is ignored.
  */
 record TraceContext(@Nullable String traceparent, @Nullable String tracestate) {
     private static final TraceContext NONE = new TraceContext(null, null);
@@ -32,7 +33,7 @@ record TraceContext(@Nullable String traceparent, @Nullable String tracestate) {
         return found;
     }
 
-    /** Walks the cursor to its end. */
+    /** Extracts the trace context, and advances the cursor past the last header. */
     static TraceContext of(HeaderCursor headers) {
         TraceContext found = NONE;
         while (headers.next()) {

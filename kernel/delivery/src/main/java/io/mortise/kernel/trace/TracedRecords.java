@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Finds the records that get a span in batches of one partition. Not thread-safe. */
+/** Finds the records that need a span in the batches of one partition. Not thread-safe. */
 final class TracedRecords {
-    /** Of one produced batch, or of what one fetch takes from a partition. */
+    /**
+     * The maximum number of traced records in one produced batch, or in one partition of a fetch.
+     */
     static final int MAX_RECORDS = 4_096;
 
-    /** Decompressed bytes of these; it happens on an event loop. */
+    /** The maximum number of bytes to decompress, because the search runs on an event loop. */
     private static final int MAX_BYTES = 16 << 20;
 
     private final String topic;
@@ -36,16 +38,16 @@ final class TracedRecords {
         this.sampled = sampled;
     }
 
-    /** In the order of their offsets. */
+    /** Returns the records found, in offset order. */
     List<TracedMessage> found() {
         return found;
     }
 
     /**
-     * Looks at the batch at {@code index}, which is borrowed.
+     * Searches the borrowed batch at {@code index}.
      *
-     * @param baseOffset of its first record
-     * @param from records below it do not count
+     * @param baseOffset the offset of the batch's first record
+     * @param from the offset below which records are ignored
      */
     void search(ByteBuf batch, int index, long baseOffset, long from) {
         if (BatchFormat.control(batch, index) || found.size() == MAX_RECORDS) {

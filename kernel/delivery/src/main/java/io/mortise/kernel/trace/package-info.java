@@ -1,12 +1,13 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes spans of the messages that protocols tell of, for the tracing plugin that runs.
+ * Creates spans for the messages that protocols report, and passes them to the running tracing
+ * plugin.
  *
  * <p>Imports {@code record}, {@code routing}.
  *
  * <ul>
- *   <li>No message is changed, and none waits for a tracer ({@code TracingTest}).
+ *   <li>Tracing neither modifies nor delays a message ({@code TracingTest}).
  * </ul>
  */
 @NullMarked

@@ -29,7 +29,8 @@ class ReplayLossesTest {
         assertThat(losses.doubtful()).isEqualTo(2);
         assertThat(losses.describe())
                 .contains("offsets 5 to 6 are damaged")
-                .contains("2 are as they were before and may lack a change (b, c)");
+                .contains(
+                        "2 were restored from before the damage and may lack later changes (b, c)");
     }
 
     @Test
@@ -41,7 +42,7 @@ class ReplayLossesTest {
         losses.sound("c");
         assertThat(losses.lost()).containsExactlyInAnyOrder("a", "b");
         assertThat(losses.doubtful()).isZero();
-        assertThat(losses.describe()).contains("2 states lack a part and are dropped (a, b)");
+        assertThat(losses.describe()).contains("2 states are incomplete and were dropped (a, b)");
     }
 
     @Test
